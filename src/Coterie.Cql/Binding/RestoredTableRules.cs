@@ -13,7 +13,10 @@ internal static class RestoredTableRules
             + "until that ends. Changing its comment stops the restore")
         : plan;
 
-    /// <summary>Tables that were marked below format level 11 have only a comment, and stay writable.</summary>
+    /// <summary>
+    /// Whether a restore is filling the table and has locked it against writes. A table that was marked below format level 11 has the
+    /// marker only in its comment, and stays writable.
+    /// </summary>
     private static bool RefusesWrites(TableSchema table) => table.Options.Restore is not null && RestoreMark.IsFilling(table);
 
     private static IEnumerable<TableSchema> Written(Plan plan) => plan switch

@@ -6,8 +6,9 @@ namespace Coterie.Cql.Json;
 internal static class JsonNames
 {
     /// <summary>
-    /// As in Cassandra, a key is lower-cased unless it has its own quotes. The shell's <c>--json</c> prints names without such quotes, so a
-    /// key stays as it is where Cassandra's rule would give an unknown name, or that of another key.
+    /// Returns each property of the object with the column or field name that its key stands for. As in Cassandra, a key is lower-cased
+    /// unless it has its own quotes. But the shell's <c>--json</c> prints names without such quotes. So a key that is itself a name stays
+    /// unchanged if Cassandra's rule would give an unknown name, or that of another key.
     /// </summary>
     /// <param name="isName">Whether a column or field has exactly this name. Null to apply only Cassandra's rule.</param>
     public static IEnumerable<(string Name, JsonProperty Property)> Of(JsonElement json, Func<string, bool>? isName)
