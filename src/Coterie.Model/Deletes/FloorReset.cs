@@ -14,7 +14,10 @@ public readonly record struct FloorReset(Epoch Epoch, CreationTime Floor)
     public const string Advice = "Replicas refuse writes to this table because a wrong clock has moved its floor into the future. "
         + "Correct all clocks, then run: coterie reset-floors";
 
-    /// <summary>A replica's floor after the reset. A replica that has lost writes may have lost a future floor with them.</summary>
+    /// <summary>
+    /// Returns a replica's floor after the reset: a later floor is lowered to the time of the reset. A replica that has lost writes always
+    /// gets that time, because it may have lost a floor that was in the future.
+    /// </summary>
     public CreationTime FloorAfter(CreationTime before, bool hasLostWrites) =>
         hasLostWrites || before.CompareTo(Floor) > 0 ? Floor : before;
 }

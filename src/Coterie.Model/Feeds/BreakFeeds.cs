@@ -7,10 +7,13 @@ using Coterie.Model.Wire;
 namespace Coterie.Model.Feeds;
 
 /// <summary>
-/// Invalidates every cursor after a rollback to a snapshot, since shards would give numbers again that readers have passed. Every node
-/// that starts on the snapshot proposes it, and only the first proposal has an effect.
+/// The metadata change that gives feeds a break after a rollback to a snapshot. The break invalidates every cursor, because the shards
+/// would otherwise reuse numbers that readers have already passed. Every node that starts on the snapshot proposes this change, and only
+/// the first proposal has an effect.
 /// </summary>
-/// <param name="Feeds">The snapshot's feeds and streams. One whose offset has changed since has its break already.</param>
+/// <param name="Feeds">
+/// The snapshot's feeds and streams. A feed whose offset has changed since the snapshot already has its break, and is skipped.
+/// </param>
 /// <param name="Time">When the change was proposed.</param>
 public sealed record BreakFeeds(ImmutableArray<(StorageId Id, long Offset)> Feeds, DateTimeOffset Time = default) : MetadataChange
 {

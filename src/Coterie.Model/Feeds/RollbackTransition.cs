@@ -39,7 +39,10 @@ internal sealed class RollbackTransition(BreakFeeds change, int feedsLeft)
 
     private bool IsNamed(FeedOptions feed) => change.Feeds.Contains((feed.Id, feed.Offset));
 
-    /// <summary>Streams have no breaks. So the open one is closed, and a new one follows it if the limits allow.</summary>
+    /// <summary>
+    /// Closes the open stream, and adds a new one if the table is live and the limits allow. This replaces a
+    /// break, which streams do not have.
+    /// </summary>
     private ImmutableArray<ItemStream> Replaced(ImmutableArray<ItemStream> streams, ItemStream open, bool isLive)
     {
         var closed = streams.SetItem(streams.Length - 1, open with { Feed = open.Feed with { IsOn = false }, SettledAt = null });

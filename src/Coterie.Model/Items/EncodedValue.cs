@@ -6,8 +6,9 @@ using Coterie.Model.Wire;
 namespace Coterie.Model.Items;
 
 /// <summary>
-/// An item with many values, or a large map, list or set in one, kept as it is stored. Decoded values are objects, many times larger than
-/// their bytes. So they are decoded on demand, one level at a time, and only weakly referenced: a request holds only the stored size.
+/// An item with many values, or a large map, list or set within an item, kept in its stored encoding. Decoded values are objects, many
+/// times larger than their bytes. So they are decoded on demand, one level at a time, and are only weakly referenced. A request then keeps
+/// no more memory alive than the stored size.
 /// </summary>
 internal sealed class EncodedValue
 {

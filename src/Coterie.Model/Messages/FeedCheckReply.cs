@@ -8,7 +8,9 @@ namespace Coterie.Model.Messages;
 /// A replica's answer to the question whether its table has the writes of some pending rows. The question is a <see cref="FeedOffer"/>.
 /// Format: docs/formats.md.
 /// </summary>
-/// <param name="Bounds">For each row: the table has its write if that was created before this time.</param>
+/// <param name="Bounds">
+/// A time for each pending row. The replica's table has the row's write if the write was created before that time.
+/// </param>
 public sealed record FeedCheckReply(IReadOnlyList<CreationTime> Bounds) : IWritable
 {
     /// <summary>The bound for a write that the replica has applied.</summary>

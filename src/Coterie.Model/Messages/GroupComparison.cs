@@ -28,7 +28,7 @@ public readonly record struct GroupRound(GroupId Group, Guid Id) : IWritable
         new(new GroupId(reader.ReadUInt64()), new Guid(reader.ReadBytes(IdBytes), bigEndian: true));
 }
 
-/// <summary>Asks a member to take a snapshot at the next log entry that carries only a timestamp.</summary>
+/// <summary>Asks a member to join a round, and to take a snapshot at the next Raft log entry that carries only a timestamp.</summary>
 /// <param name="Epoch">The epoch that defines the group's tables and ranges. A member at another epoch refuses.</param>
 /// <param name="IsOutvoted">True if the member's rows have differed from a majority's, so that it should not lead.</param>
 public readonly record struct RoundBegin(GroupRound Round, Epoch Epoch, bool IsOutvoted) : IWritable
@@ -90,7 +90,7 @@ public readonly record struct RoundMark(long Index, long Term) : IWritable
 }
 
 /// <summary>Asks for the digest of the first page of a group's rows within a range of one table, from a round's snapshot.</summary>
-/// <param name="LiveAt">Only data that is live at this time counts. No member may have swept such data.</param>
+/// <param name="LiveAt">Only data that is live at this time is hashed. The time must be so late that no member has swept such data.</param>
 public readonly record struct DigestRequest(GroupRound Round, RoundMark Mark, CreationTime LiveAt, KeyRange Range) : IWritable
 {
     public StorageId Table => DataKey.TableOf(Range.Lower);
@@ -147,7 +147,7 @@ public readonly record struct PageDigest(UInt128 Hash, uint LiveRows, uint Cost,
     }
 }
 
-/// <summary>Tells a member that a majority has outvoted to replace its rows of the group.</summary>
+/// <summary>Tells a member to replace its rows of the group, because they differ from those of a majority.</summary>
 public readonly record struct RefillRequest(GroupId Group) : IWritable
 {
     public void Write(IBufferWriter<byte> destination) => destination.WriteUInt64(Group.Value);

@@ -7,10 +7,13 @@ namespace Coterie.Model.Messages;
 /// <param name="WantedBytes">The size of the next page, if the replica can ingest it as a file; 0 if it wants small pages.</param>
 public readonly record struct RowsStored(int WantedBytes) : IWritable
 {
-    /// <summary>Two such pages fit a connection's queue.</summary>
+    /// <summary>The largest page size that a replica can ask for. Two such pages fit in a connection's queue.</summary>
     public const int WantedBytesMax = 12 * 1024 * 1024;
 
-    /// <summary>Versions before 0.11.0 answer with an empty body, and ignore this one.</summary>
+    /// <summary>
+    /// Decodes the answer. An empty body, which versions before 0.11.0 send, asks for small pages. Those versions also ignore
+    /// the body when they receive it.
+    /// </summary>
     /// <exception cref="MalformedDataException">The body is too short.</exception>
     public static RowsStored Read(ReadOnlySpan<byte> body) =>
         body.IsEmpty ? default : new((int)Math.Min(new ByteReader(body).ReadUInt32(), WantedBytesMax));

@@ -4,8 +4,8 @@ using static Coterie.Model.Metadata.ChangeOutcome;
 namespace Coterie.Model.Metadata;
 
 /// <summary>
-/// Records members' names and addresses. Invariant: no two members have the same name, or the same peer address, by which voters are
-/// listed.
+/// Applies changes of members' names and addresses to the metadata. Invariant: no two members have the same name or the same peer address.
+/// The address must be unique because the metadata lists voters by it.
 /// </summary>
 internal static class AddressTransition
 {

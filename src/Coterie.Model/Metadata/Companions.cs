@@ -6,16 +6,19 @@ using static Coterie.Model.Metadata.ChangeOutcome;
 namespace Coterie.Model.Metadata;
 
 /// <summary>
-/// Defines what is stored beside a table's rows, and how it follows the table. Drop, undrop, TRUNCATE, backup and restore handle only the
-/// table, and ask this class for the rest. Pure.
+/// Defines a table's companions, which are the data stored beside its rows, and how they follow the table. Drop, undrop, TRUNCATE, backup
+/// and restore handle only the table itself, and ask this class about the companions. Pure.
 /// </summary>
 /// <remarks>
-/// An <i>index</i>, of CQL or of DynamoDB's API, can be rebuilt from the rows. A <i>history</i>, which is a feed or a stream, cannot: it
-/// stays with the table's id, and a copy of the rows begins a new one.
+/// There are two kinds. An <i>index</i>, of CQL or of DynamoDB's API, can be rebuilt from the rows. A <i>history</i>, which is a feed or a
+/// stream, cannot be rebuilt. It stays with the table's id, and a copy of the rows begins a new history.
 /// </remarks>
 public static class Companions
 {
-    /// <summary>Whether the table only serves others. Such a table is not listed, backed up or dropped on its own.</summary>
+    /// <summary>
+    /// Whether the table is internal and exists only to support other tables, as the table of an index does. Such a table is not listed,
+    /// backed up or dropped on its own.
+    /// </summary>
     public static bool IsCompanion(this TableSchema table) =>
         table.PartOf is not null || table.Options.Items is ItemEntries or ItemTable { Name: ItemSchema.Transactions };
 
@@ -23,7 +26,7 @@ public static class Companions
     public static string? HistoryOf(TableSchema table) =>
         table.Feeds is not [.., { Options.IsOn: true }] ? null : table.Feed is null ? "stream" : "feed";
 
-    /// <summary>The options for a copy of a table's rows.</summary>
+    /// <summary>Returns the options for a copy of a table: the same options without the feed, the streams and the restore marker.</summary>
     public static TableOptions WithoutHistory(TableOptions options) =>
         options with
         {
@@ -35,7 +38,8 @@ public static class Companions
     /// <summary>The next change that a copy of a table needs before its rows are written; null if there is none.</summary>
     public static MetadataChange? BeforeRows(TableSchema original, TableSchema copy, KeyspaceSchema keyspace)
     {
-        // An interrupted attempt may have started the stream, and leaders refuse writes that have no records for it.
+        // Remove the copy's stream, which an interrupted attempt may have started. Leaders would refuse the copied rows, because those
+        // writes have no stream records.
         if (copy.Options.Items is ItemTable { OpenStream: not null } items)
         {
             return Change(copy, items with { Streams = [] });
@@ -70,7 +74,7 @@ public static class Companions
         var feed = original.Feeds[^1].Options with { Id = default, Period = 0, Offset = 0 };
         if ((original.Options.Items, copy.Options.Items) is (ItemTable { OpenStream: { } stream }, ItemTable items))
         {
-            // The time is the stream's name, which must be new.
+            // Make the creation time later than that of the original's stream, because it serves as the stream's name and must be new.
             var created = Math.Max(now.ToUnixTimeMilliseconds(), stream.CreatedAt.ToUnixTimeMilliseconds() + 1);
             var next = new ItemStream(DateTimeOffset.FromUnixTimeMilliseconds(created), stream.Images) { Feed = feed };
             return Change(copy, items with { Streams = items.Streams.Add(next) });
@@ -84,7 +88,7 @@ public static class Companions
         [table, .. table.Feeds.SelectMany(static feed => new[] { feed.Pending, feed.Log })];
 
     /// <summary>After any change of the schema, adds the companions that tables lack, and removes those without a table.</summary>
-    /// <param name="before">The metadata if the change is refused.</param>
+    /// <param name="before">The metadata before the change, which is returned if the change is refused.</param>
     internal static ChangeOutcome Complete(ClusterMetadata before, ChangeOutcome outcome, MetadataChange change)
     {
         outcome = before.FormatLevel >= ItemRole.Since ? WithItemIndexes(before, outcome.Metadata, change) : outcome;

@@ -72,7 +72,7 @@ public static class MemberNameCodec
         return named.Exists(HasTrailer) ? [.. named] : throw new MalformedDataException("member names: an empty list is not written");
     }
 
-    /// <summary>Reads the machine of a node that was not the first one there.</summary>
+    /// <summary>Reads the machine id of a node that has joined on another member's machine.</summary>
     internal static NodeId ReadMachine(ref ByteReader reader, NodeInfo node) =>
         reader.ReadNode() is var machine && machine != default && machine != node.Id
             ? machine

@@ -2,16 +2,20 @@ using Coterie.Model.Schema;
 
 namespace Coterie.Model.Metadata;
 
-/// <summary>Guards the positions of restores and imports: neither a late position nor a comment may mark a finished table.</summary>
+/// <summary>
+/// Validates changes to the positions that restores and imports record for a table. A finished table must not be marked as unfinished
+/// again, either by a position that arrives late or by a comment that imitates a marker.
+/// </summary>
 public static class PositionComments
 {
     /// <summary>
-    /// Stands between an import's name and its position. It has the table's id, because a restored copy of the table has the comment, but
-    /// may have fewer items.
+    /// Returns the text between an import's name and its position in the table's comment. The text includes the table's id, because a
+    /// restored copy of the table has the same comment but may have fewer items.
     /// </summary>
     public static string BeforeItems(TableSchema table) => $" into {table.Id} is complete up to item ";
 
-    /// <param name="table">Null for a new table.</param>
+    /// <summary>Returns why the altered table's position or comment is refused; null if it is allowed.</summary>
+    /// <param name="table">The table before the change; null for a new table.</param>
     internal static string? Problem(TableSchema? table, TableSchema altered, ClusterMetadata metadata)
     {
         if (table is not null && metadata.FormatLevel >= RestoreMark.PositionSince
@@ -25,7 +29,10 @@ public static class PositionComments
             : null;
     }
 
-    /// <summary>Position 0 begins an import.</summary>
+    /// <summary>
+    /// Whether the alteration records a position of an import that is not running on the table. Position 0 is always
+    /// allowed, because it begins an import.
+    /// </summary>
     private static bool IsLateImport(TableSchema table, TableSchema altered) =>
         altered.Options.Comment.Split(BeforeItems(table)) is [var import, not "0"]
         && !table.Options.Comment.StartsWith(import + BeforeItems(table), StringComparison.Ordinal);

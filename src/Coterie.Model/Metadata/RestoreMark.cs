@@ -10,8 +10,9 @@ namespace Coterie.Model.Metadata;
 
 /// <summary>Marks a table that is being restored. The marker and the table's id let any node resume the restore.</summary>
 /// <remarks>
-/// From format level 11 it is <see cref="TableOptions.Restore"/>, which no statement can set. The table's comment only repeats it for
-/// people. Below that level it is the comment itself, which counts only for a table whose id a restore has derived.
+/// From format level 11, the marker is <see cref="TableOptions.Restore"/>, which no statement can set, and the table's comment only
+/// repeats it for people. Below that level, the comment itself is the marker. Users can write comments, so it then counts only if the
+/// table's id was derived by a restore.
 /// </remarks>
 /// <param name="Backup">The backup's name.</param>
 /// <param name="Replaces">The name of the table that the marked table will replace, or null if the marked table already has its final name.</param>
@@ -38,10 +39,13 @@ public sealed record RestoreMark(string Backup, string? Replaces)
     public string CommentAt(string basis, Token done) =>
         string.Create(CultureInfo.InvariantCulture, $"{Comment}{BeforePosition}{basis}{BeforeToken}{done.Value}");
 
-    /// <summary>The token up to which the table has all its rows, and what that depends on. Null if none is recorded.</summary>
+    /// <summary>How far the restore has filled the table; null if no position is recorded.</summary>
     public RestorePosition? Position { get; init; }
 
-    /// <summary>The token up to which a table has all its rows. A position with another basis is ignored.</summary>
+    /// <summary>
+    /// Returns the token up to which a table has all its rows. That is the minimum token if no position is recorded, or if the position has
+    /// another basis (<see cref="RestorePosition"/>).
+    /// </summary>
     public static Token DoneOf(TableSchema table, string basis)
     {
         if (table.Options.Restore is { } mark)
@@ -105,7 +109,7 @@ public sealed record RestoreMark(string Backup, string? Replaces)
         ? table.Options.Restore is null || Of(altered) != Of(table)
         : InComment(altered) is { } mark && altered.Options.Comment != mark.Comment && mark != InComment(table);
 
-    /// <summary>Whether a new or altered table has a marker that only its comment gives it, and did not have that before.</summary>
+    /// <summary>Whether a change gives a table a restore marker through its comment alone, which the table did not have before.</summary>
     internal static bool IsImitated(TableSchema? before, TableSchema table) =>
         table.Options.Restore is null && Of(table) is { } mark && (before is not { Options.Restore: null } || mark != Of(before));
 
@@ -125,6 +129,9 @@ public sealed record RestoreMark(string Backup, string? Replaces)
     }
 }
 
-/// <param name="Basis">A digest of where the rows came from and where they went. The position counts only while that is the same.</param>
+/// <summary>How far a restore has filled a table.</summary>
+/// <param name="Basis">
+/// A digest of where the rows came from and where they went. The position is valid only while this digest stays the same.
+/// </param>
 /// <param name="Done">The token up to which the table has all its rows.</param>
 public sealed record RestorePosition(string Basis, Token Done);

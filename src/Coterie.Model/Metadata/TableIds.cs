@@ -51,7 +51,7 @@ public sealed class TableIds(ClusterMetadata metadata)
             return table;
         }
 
-        // Version 4, since version 8 marks the tables that a restore has created.
+        // Derive a UUID of version 4, because version 8 marks the tables that a restore has created.
         var id = XxHash128.Hash(Encoding.UTF8.GetBytes($"{table.Id} {table.StorageId.Value} {metadata.Epoch.Value}"));
         (id[6], id[8]) = ((byte)((id[6] & 0x0F) | 0x40), (byte)((id[8] & 0x3F) | 0x80));
         return table.WithId(new Guid(id, bigEndian: true));

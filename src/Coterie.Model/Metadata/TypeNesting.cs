@@ -10,7 +10,10 @@ namespace Coterie.Model.Metadata;
 /// </summary>
 public static class TypeNesting
 {
-    /// <summary>From this level on, all members also check each entry of the log, which covers concurrent statements.</summary>
+    /// <summary>
+    /// The format level from which all members also check each entry of the metadata log. That catches concurrent statements which
+    /// exceed the limit only together.
+    /// </summary>
     internal static FormatLevel Since { get; } = new(10);
 
     public static string? Problem(CqlType type) => DepthOf(type) <= Limits.NestingMax
@@ -23,7 +26,10 @@ public static class TypeNesting
             ? ProblemIn([TypeChanges.Alter(keyspace, alter, metadata.FormatLevel).Changed])
             : null;
 
-    /// <summary>Checks the result of a change. A type that an earlier version accepted must not block all later changes.</summary>
+    /// <summary>
+    /// Checks the metadata that results from a change. It reports nothing if a type was too deep before the change, because a type that an
+    /// earlier version accepted must not block all later changes.
+    /// </summary>
     internal static string? Problem(ClusterMetadata before, ClusterMetadata after) =>
         ProblemIn(after.Keyspaces.Values) is { } problem && ProblemIn(before.Keyspaces.Values) is null ? problem : null;
 

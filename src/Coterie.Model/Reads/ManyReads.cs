@@ -5,8 +5,8 @@ using Coterie.Model.Wire;
 namespace Coterie.Model.Reads;
 
 /// <summary>
-/// Several reads of single partitions in one message: a block for each request. The reply has a block for each of them, which is empty
-/// if the replica leaves that read to a request of its own. Format: docs/formats.md.
+/// Encodes several single-partition reads in one message, with one block for each read. The reply also has one block for each read. An
+/// empty block means that the replica has not run that read, which must then be sent on its own. Format: docs/formats.md.
 /// </summary>
 public static class ManyReads
 {

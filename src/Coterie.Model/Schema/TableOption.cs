@@ -8,7 +8,9 @@ namespace Coterie.Model.Schema;
 /// Defines a table option that has an effect. ALTER TABLE, DESCRIBE, <c>system_schema</c>, the console and <c>coterie migrate</c> work from
 /// <see cref="All"/>, and CQL accepts no option that is missing there, except the ignored ones of <see cref="TableOptions.Extra"/>.
 /// </summary>
-/// <param name="Flag">Says in a metadata change that ALTER TABLE gives the option. None if the value itself shows that.</param>
+/// <param name="Flag">
+/// The flag by which a metadata change says that ALTER TABLE sets this option. None if the option's value itself shows whether it was set.
+/// </param>
 public sealed record TableOption(string Name, GivenOptions Flag)
 {
     public static ImmutableArray<TableOption> All { get; } =
@@ -64,10 +66,13 @@ public sealed record TableOption(string Name, GivenOptions Flag)
     /// <summary>Why ALTER TABLE cannot change the option; null if it can.</summary>
     public string? WhyFixed { get; private init; }
 
-    /// <summary>Whether only Coterie has the option. It then has no column in <c>system_schema.tables</c>, but is an extension.</summary>
+    /// <summary>
+    /// Whether the option is specific to Coterie. Such an option has no column of its own in <c>system_schema.tables</c>, and appears in
+    /// the <c>extensions</c> column instead.
+    /// </summary>
     public bool IsOwn => Extension is not null;
 
-    /// <summary>Takes the option from a statement's values into a table's.</summary>
+    /// <summary>Given a table's options and a statement's, returns the table's options with this option taken from the statement.</summary>
     private Func<TableOptions, TableOptions, TableOptions> Alter { get; init; } = static (now, _) => now;
 
     /// <summary>Returns the value for the <c>extensions</c> column, or null if the option has its default.</summary>
@@ -92,7 +97,7 @@ public sealed record TableOption(string Name, GivenOptions Flag)
         join extension in extensions on option.Name equals extension.Key
         select (option.Name, option.IsText ? CqlText.Text(extension.Value) : extension.Value);
 
-    /// <summary>Returns the options with those overwritten that ALTER TABLE gives.</summary>
+    /// <summary>Returns the table's options, overwritten with the options that an ALTER TABLE sets.</summary>
     internal static TableOptions Merge(TableOptions options, SetTableOptions set)
     {
         var given = All.Where(option => set.Given.HasFlag(option.Flag));

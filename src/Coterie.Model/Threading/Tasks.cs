@@ -9,7 +9,7 @@ public static class Tasks
     public static ConfiguredTaskAwaitable EndOf(Task task) =>
         task.ConfigureAwait(ConfigureAwaitOptions.ContinueOnCapturedContext | ConfigureAwaitOptions.SuppressThrowing);
 
-    /// <summary>Starts work after the caller has gone on: on the thread pool, or on a simulation's scheduler.</summary>
+    /// <summary>Runs work asynchronously, without blocking the caller: on the thread pool, or on a simulation's scheduler.</summary>
     public static async Task RunAsync(Func<Task> work)
     {
         await Task.Yield();
@@ -23,7 +23,10 @@ public static class Tasks
         return await work();
     }
 
-    /// <summary>Processes the items, at most so many at a time. After a failure, it starts no more and waits for those that run.</summary>
+    /// <summary>
+    /// Processes the items, at most <paramref name="atOnce"/> at a time. After a failure, it starts no more items, cancels the
+    /// running ones and waits for them.
+    /// </summary>
     public static async Task ForEachAsync<T>(
         IReadOnlyList<T> items, int atOnce, Func<T, CancellationToken, Task> process, CancellationToken cancellationToken)
     {

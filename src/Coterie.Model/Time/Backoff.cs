@@ -8,13 +8,15 @@ public readonly record struct Backoff(TimeSpan First, TimeSpan Longest)
 {
     private const int ShiftMax = 63;
 
-    /// <summary>Doubles a pause in any unit so many times, up to a limit. It never overflows.</summary>
+    /// <summary>
+    /// Returns the first pause doubled the given number of times, but at most the longest pause. It works in any unit, and never overflows.
+    /// </summary>
     public static long Doubled(long first, int times, long longest)
     {
         var shift = Math.Clamp(times, 0, ShiftMax);
         return first <= longest >> shift ? first << shift : longest;
     }
 
-    /// <summary>The pause that follows so many earlier pauses. After none, it is <see cref="First"/>.</summary>
+    /// <summary>Returns the next pause after the given number of earlier pauses. For zero, it is <see cref="First"/>.</summary>
     public TimeSpan After(int pauses) => TimeSpan.FromTicks(Doubled(First.Ticks, pauses, Longest.Ticks));
 }

@@ -20,9 +20,10 @@ public static class ElementKeys
         _ => null,
     };
 
-    /// <summary>Whether the key of a value of this type can differ from the value.</summary>
+    /// <summary>Whether keys of this type may omit trailing null fields, so that a key can differ from the value that it encodes.</summary>
     public static bool OmitFields(CqlType type) => type.UserTypes.Any(static user => user.PinnedFields is not null);
 
+    /// <summary>Returns the cell key for a set's element or a map's key.</summary>
     /// <param name="value">A valid value in its normal form.</param>
     public static ReadOnlySpan<byte> Of(CqlType type, ReadOnlySpan<byte> value) => type switch
     {

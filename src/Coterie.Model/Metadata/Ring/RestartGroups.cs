@@ -64,6 +64,6 @@ public sealed record RestartGroups(Epoch Surveyed, ImmutableArray<GroupSource> S
 public readonly record struct GroupSource(GroupId Group, NodeId Node, long Incarnation, long Term, bool HasCopy);
 
 /// <summary>Tells one member to make itself its group's only voter.</summary>
-/// <param name="Incarnation">That of the node's last loss when it was chosen. After a later loss, the order is void.</param>
+/// <param name="Incarnation">The node's incarnation when it was chosen. If the node has lost writes since then, this order is void.</param>
 /// <param name="Term">The term of the forced entry, which is above every earlier term of the group.</param>
 public readonly record struct GroupRestart(int MemberId, long Incarnation, long Term);

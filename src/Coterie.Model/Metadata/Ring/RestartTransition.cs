@@ -38,7 +38,8 @@ internal static class RestartTransition
 
     private static RaftRoster? Restarted(ClusterMetadata metadata, RaftRoster roster, GroupSource source, RestartGroups restart)
     {
-        // The rows of a split-off group that no member has created yet are in the parent's copy, whose log will create it.
+        // A group that was split off, but that no member has created yet, still has its rows in the parent group's copy. It stays tied to
+        // the parent, whose log will create it.
         var isInParent = !roster.HasBegun && !source.HasCopy && restart.Sources.Any(other => other.Group == roster.Parent?.Group);
         return isInParent
             ? RaftRoster.Of([source.Node]) with { Parent = roster.Parent }

@@ -3,14 +3,14 @@ using Coterie.Model.Consistency;
 namespace Coterie.Model.Metadata.Ring;
 
 /// <summary>
-/// Chooses the voters of the metadata log, so that the loss of a data centre or a rack takes as few as possible. A machine has at most one.
-/// Pure.
+/// Chooses the voters of the metadata log, so that the loss of a data centre or a rack takes as few voters as possible. A
+/// machine has at most one voter. Pure.
 /// </summary>
 public static class VoterPlacement
 {
     /// <summary>
-    /// The next step towards voters of which no data centre has a majority; null if that is reached or impossible. A swap takes two
-    /// entries, so that each majority of voters overlaps each majority of the next epoch's.
+    /// Returns the next change towards a set of voters in which no data centre has a majority; null if that is reached or impossible.
+    /// Replacing a voter takes two log entries, so that each majority of one epoch's voters overlaps each majority of the next epoch's.
     /// </summary>
     /// <param name="isHealthy">Whether a member can be expected to vote.</param>
     public static SetVoter? NextStep(ClusterMetadata metadata, Func<NodeId, bool> isHealthy)
@@ -44,7 +44,8 @@ public static class VoterPlacement
         var members = Candidates(metadata);
         while (voters.Count < Limits.VotersMax && members.FindAll(node => IsFree(node, voters)) is [_, ..] candidates)
         {
-            // Every node must replay the entries of earlier format levels alike, and those ignored data centres.
+            // Earlier format levels ignored data centres in this choice. Their rule is kept, because every node must get the same result
+            // when it replays their entries.
             var counted = voters.FindAll(members.Contains);
             voters.Add(
                 metadata.FormatLevel < SetVoter.Level ? candidates.MinBy(node => InRack(node, counted))! : Best(candidates, counted));
@@ -71,7 +72,9 @@ public static class VoterPlacement
     private static List<NodeInfo> VotersOf(ClusterMetadata metadata) =>
         [.. metadata.Voters.Select(metadata.MemberAt).OfType<NodeId>().Select(id => metadata.Nodes[id])];
 
-    /// <summary>The members that may vote, by id. They must own tokens, so that a new node that never comes up is none.</summary>
+    /// <summary>
+    /// The members that may become voters, ordered by id. They must own tokens, so that a new node that never comes up is not chosen.
+    /// </summary>
     private static List<NodeInfo> Candidates(ClusterMetadata metadata) =>
         [.. metadata.Nodes.Values.Where(node => !node.Tokens.IsEmpty && !metadata.Ring.Leaving.Contains(node.Id))];
 
