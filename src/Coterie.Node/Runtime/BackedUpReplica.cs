@@ -82,7 +82,8 @@ internal sealed class BackedUpReplica(NodeContext node, ClusterContext cluster, 
             .Where(one => one.Range.Replicas.Contains(cluster.Self)).ToList();
         var groups = ranges.Select(static one => one.Range.Replicas).DistinctBy(static members => members.Group).ToList();
 
-        // A data centre that is cut off from a group's majority backs up the entries that have reached it.
+        // In a backup of one data centre, do not wait for a group whose majority is unreachable in other data centres. Back up the entries
+        // that this node has applied, and report the index of the last one.
         var isWorking = isOfDatacenter && MemberMajority.IsSeenBeside(cluster.Self, metadata, cluster.Liveness);
         var lastEntries = statuses
             .Where(status => isWorking && !status.IsClosed && groups.Exists(one => one.Group == status.Group.Id && IsCutOff(one)))

@@ -7,8 +7,8 @@ using Coterie.Model.Wire;
 namespace Coterie.Node.Runtime;
 
 /// <summary>
-/// Fetches the tables' timestamp ceilings for a node that has lost its store. Exchanges bring them too, but the node acknowledges writes
-/// long before that.
+/// Fetches the tables' timestamp ceilings from the other members, for a node that has lost its store. Repair exchanges also bring the
+/// ceilings, but too late: the node acknowledges writes long before they have run.
 /// </summary>
 internal static class LostCeilings
 {
@@ -45,7 +45,7 @@ internal static class LostCeilings
         ReplyStatus status;
         while ((status = (await AskAsync(cluster.Self, raise)).Status) is ReplyStatus.Moved or ReplyStatus.Timeout)
         {
-            // A range has moved meanwhile, or the disk is slow.
+            // Try again: a range has moved meanwhile, or the disk is slow.
         }
 
         if (status != ReplyStatus.Ok)
