@@ -4,7 +4,10 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Coterie.Protocol;
 
-/// <summary>An address, with the hosts that a certificate there may name. It equals the plain address.</summary>
+/// <summary>
+/// A network address, together with the hosts for which a TLS certificate at that address may be issued. It
+/// compares equal to the plain address.
+/// </summary>
 /// <param name="hosts">At least one host name or IP address. The handshake asks for the first.</param>
 public sealed class NamedEndPoint(IPEndPoint address, IEnumerable<string> hosts) : IPEndPoint(address.Address, address.Port)
 {

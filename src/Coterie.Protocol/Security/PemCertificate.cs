@@ -15,7 +15,8 @@ public static class PemCertificate
             ? X509Certificate2.CreateFromPemFile(certificate, key)
             : X509Certificate2.CreateFromEncryptedPemFile(certificate, password, key);
 
-        // A key from PEM is ephemeral, and Windows' TLS cannot use those. Loading PKCS#12 puts it into the system's key store.
+        // Reload the certificate as PKCS#12, which puts its key into the system's key store. A key from PEM is ephemeral, and TLS on
+        // Windows cannot use an ephemeral key.
         return X509CertificateLoader.LoadPkcs12(read.Export(X509ContentType.Pkcs12), password: null);
     }
 }
