@@ -9,12 +9,15 @@ using Coterie.Model.Time;
 namespace Coterie.Repair;
 
 /// <summary>
-/// Asks all members for their oldest hint, batch or proposal, and allows an early exchange only if its floor would refuse none of them.
-/// See docs/decisions/0038-expired-data.md.
+/// Polls all members for their oldest hint, logged batch or proposal, to decide whether an early exchange is safe. An early exchange uses
+/// the minimum grace period, and is allowed only if its floor would refuse none of those writes. See docs/decisions/0038-expired-data.md.
 /// </summary>
 public sealed class BacklogWatch(ClusterContext cluster, TimeSpan skewMax) : BackgroundLoop
 {
-    /// <summary>Two polls and their timeouts fit into the minimum grace period, after which an early floor passes them.</summary>
+    /// <summary>
+    /// The pause between polls. Two polls and their timeouts must fit into the minimum grace period, because after that time the floor of
+    /// an early exchange is later than their results.
+    /// </summary>
     private static readonly TimeSpan Interval = DeletionRules.GraceMin / 4;
 
     private static readonly TimeSpan ReplyTimeout = TimeSpan.FromSeconds(5);
@@ -36,7 +39,8 @@ public sealed class BacklogWatch(ClusterContext cluster, TimeSpan skewMax) : Bac
         {
             await Task.Delay(Interval, cluster.Time, Stopping);
 
-            // One poll could miss a batch that moves between members, or that a coordinator is about to store after a long pause.
+            // Use the earlier result of the last two polls. A single poll could miss a batch that moves between members, or that a
+            // coordinator is about to store after a long pause.
             var latest = IsNeeded() ? await PollAsync() : 0;
             Volatile.Write(ref _clearBefore, Math.Min(previous, latest));
             previous = latest;
@@ -48,7 +52,8 @@ public sealed class BacklogWatch(ClusterContext cluster, TimeSpan skewMax) : Bac
 
     private async Task<long> PollAsync()
     {
-        // A write that is created after the poll may be dated by a clock that is behind.
+        // Start from the present minus the maximum clock skew, because a write that is created after the poll may get its creation
+        // time from a clock that is behind.
         var oldest = cluster.Time.GetConfirmedNow().ToUnixTimeMilliseconds() - (long)skewMax.TotalMilliseconds;
         var metadata = cluster.Metadata.Current;
         foreach (var answer in metadata.Nodes.Keys.Except(metadata.Ring.Gone).Select(AskAsync).ToList())
@@ -59,7 +64,10 @@ public sealed class BacklogWatch(ClusterContext cluster, TimeSpan skewMax) : Bac
         return oldest;
     }
 
-    /// <summary>A member that does not answer may hold a batch of any age.</summary>
+    /// <summary>
+    /// Returns the creation time of the member's oldest hint, batch or proposal. Returns 0 if the member does not answer, because it
+    /// may then hold a batch of any age.
+    /// </summary>
     private async Task<long> AskAsync(NodeId member)
     {
         var (_, status, body) = await cluster.Messenger.AskAsync(member, Verb.Backlog, [], ReplyTimeout, Stopping);

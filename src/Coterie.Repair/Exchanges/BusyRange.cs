@@ -5,8 +5,9 @@ using Coterie.Model.Rows;
 namespace Coterie.Repair.Exchanges;
 
 /// <summary>
-/// A range whose hashes probably differ only because of writes in flight. Many such ranges are split in one step. A leaf is hashed a few
-/// more times before its rows are read: that costs no reads, and it is enough that the two hashes are equal once.
+/// A key range whose hashes on two replicas probably differ only because of writes in flight. Many such ranges are split in one step. A
+/// range that is a single leaf has its hashes compared a few more times before its rows are read. That costs no row reads, and the range
+/// counts as equal as soon as the hashes match once.
 /// </summary>
 /// <param name="Rechecks">How often this same range has been hashed again.</param>
 /// <param name="At">When it was last hashed.</param>
@@ -18,13 +19,15 @@ internal readonly record struct BusyRange(long Count, int Rechecks, TimeSpan At)
     private const int RechecksMax = 3;
     private const int LeafEntries = 1 << EntryHash.LeafBitsMin;
 
-    /// <summary>Fewer rows are cheaper to read than to wait for.</summary>
+    /// <summary>The fewest entries of a busy range. A smaller range is cheaper to read than to wait for.</summary>
     private const int EntriesMin = 64;
 
-    /// <summary>Longer bounds would make a step take too much memory.</summary>
+    /// <summary>
+    /// The most bytes that a busy range's two bounds may have together. Longer bounds would make a step take too much memory.
+    /// </summary>
     private const int BoundBytesMax = 2 * 1024;
 
-    /// <summary>Writes in flight explain a difference of up to this share of the entries.</summary>
+    /// <summary>Writes in flight can explain entry counts that differ by up to the count divided by this number.</summary>
     private const int Share = 8;
 
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(50);
@@ -34,9 +37,13 @@ internal readonly record struct BusyRange(long Count, int Rechecks, TimeSpan At)
 
     public TimeSpan RecheckAt => At + (FirstPause * (1 << (2 * Rechecks)));
 
-    /// <summary>Whether the hashes came from stored leaves. Hot leaves, and members on 0.10.0, read rows for each answer.</summary>
+    /// <summary>
+    /// Whether the answer's hashes came mostly from stored leaves, so that asking again is cheap. Leaves that are written very often, and
+    /// members that run 0.10.0, need row reads for each answer.
+    /// </summary>
     public static bool IsCheap(RangeHashes answer) => answer.RowsRead <= answer.Hashes.Sum(static hash => (double)hash.Count) / Share;
 
+    /// <summary>Returns a busy range if writes in flight may explain why the two hashes differ.</summary>
     /// <returns>Null if the difference must be resolved now.</returns>
     public static BusyRange? Of(KeyRange range, RangeHash mine, RangeHash theirs, int rechecks, TimeSpan now) =>
         (mine.HasRecent || theirs.HasRecent) && mine.Count >= EntriesMin && Math.Abs(mine.Count - theirs.Count) <= mine.Count / Share

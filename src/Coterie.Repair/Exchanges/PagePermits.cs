@@ -1,12 +1,12 @@
 namespace Coterie.Repair.Exchanges;
 
 /// <summary>
-/// Limits the pages of rows that the lanes of all of a node's exchanges move at once. Hundreds of lanes may run, and their pages would
-/// otherwise overflow the send queue of a slow link.
+/// Limits how many pages of rows all of a node's exchanges transfer at once. Together they may run hundreds of concurrent transfers, whose
+/// pages would otherwise overflow the send queue of a slow link.
 /// </summary>
 internal sealed class PagePermits : IDisposable
 {
-    /// <summary>At half a megabyte each, they fill at most half of one peer's queue.</summary>
+    /// <summary>The most pages in transfer. At half a megabyte each, they fill at most half of one peer's send queue.</summary>
     private const int PagesMax = 32;
 
     private readonly SemaphoreSlim _permits = new(PagesMax);

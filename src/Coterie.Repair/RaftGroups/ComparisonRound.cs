@@ -49,7 +49,10 @@ internal sealed class ComparisonRound(ClusterContext cluster, GroupId group, Imm
     /// <summary>The reason for which a member is left out while it is missing rows.</summary>
     public static string IsFetching(NodeId member) => $"{member} is fetching its rows";
 
-    /// <summary>Begins the round on all members, and only then has the leader append the mark, so no rows are ahead of it.</summary>
+    /// <summary>
+    /// Begins the round on all members, and then has the leader append the mark, which is the log entry at which they take their snapshots.
+    /// This order ensures that no member's rows are ahead of the mark.
+    /// </summary>
     /// <param name="outvoted">The members that should not lead.</param>
     public async Task BeginAsync(Epoch epoch, ImmutableArray<NodeId> outvoted)
     {
@@ -92,14 +95,17 @@ internal sealed class ComparisonRound(ClusterContext cluster, GroupId group, Imm
                 range = range.Within(range.Lower, digest.End);
             }
 
-            // A member that has swept more reads further. It is asked again for the shortest page.
+            // A member that has swept more tombstones gets further within one page. Ask such members again, for
+            // the range of the shortest page.
             asked = Present.RemoveAll(member => digests[member].End.AsSpan().SequenceEqual(range.Upper));
         }
 
         return Present.ToDictionary(static member => member, member => digests[member]);
     }
 
-    /// <summary>Lets the members release their snapshots. One that does not hear of it does so after a while.</summary>
+    /// <summary>
+    /// Tells the members to release their snapshots. A member that misses the message releases its snapshot after a timeout.
+    /// </summary>
     public void End()
     {
         var unread = new ReplyQueue(members.Length);

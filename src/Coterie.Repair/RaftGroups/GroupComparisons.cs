@@ -17,8 +17,8 @@ namespace Coterie.Repair.RaftGroups;
 public readonly record struct ComparisonPace(TimeSpan Interval, int RowsPerSecond);
 
 /// <summary>
-/// Compares the members of the Raft groups that this node drives, in the background and on request, and has outvoted members refilled.
-/// See docs/decisions/0047-comparing-raft-members.md.
+/// Compares the members of each Raft group of which this node is the driver, in the background and on request. A member whose rows differ
+/// from a majority's is outvoted, and is told to refill them. See docs/decisions/0047-comparing-raft-members.md.
 /// </summary>
 public sealed class GroupComparisons(ClusterContext cluster, ComparisonPace pace, Random random, RepairCounters counters, ILogger logger)
     : BackgroundLoop
@@ -78,7 +78,8 @@ public sealed class GroupComparisons(ClusterContext cluster, ComparisonPace pace
         {
             await Task.Delay(pace.Interval, cluster.Time, Stopping);
 
-            // Progress is not stored. A random order lets a node that restarts before the end still reach all rows in time.
+            // Visit the groups in random order. Progress is not stored, so with a fixed order a node that restarts often
+            // would never reach the last groups.
             var groups = Driven().Select(static one => one.Group.Id).ToArray();
             random.Shuffle(groups);
             ImmutableInterlocked.Update(ref _differing, known => known.Except(known.Where(one => !groups.Contains(one.Group))));
@@ -101,7 +102,10 @@ public sealed class GroupComparisons(ClusterContext cluster, ComparisonPace pace
     private static List<string> NamesOf(IEnumerable<TableSchema> tables) =>
         [.. tables.Select(static table => $"{table.Keyspace}.{table.OwnerName}").Distinct()];
 
-    /// <summary>The first live member, counted from one that the group's id selects. That spreads the work over the nodes.</summary>
+    /// <summary>
+    /// Returns the member that runs the group's comparisons. It is the first live member, starting at a position that the group's id
+    /// selects, which spreads the work over the nodes.
+    /// </summary>
     private NodeId DriverOf(ReplicaGroup group)
     {
         var members = group.Nodes.Except(group.Joining).Order().ToList();

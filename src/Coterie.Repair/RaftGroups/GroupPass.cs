@@ -15,7 +15,9 @@ internal readonly record struct TableRange(TableSchema Table, KeyRange Range)
 }
 
 /// <summary>One pass over a Raft group's rows. It takes as many rounds as it needs, so that no snapshot is kept for long.</summary>
-/// <param name="turns">Held during each round. A member has one round at a time, so this node's passes take turns.</param>
+/// <param name="turns">
+/// A lock that is held during each round. A member can be in only one round at a time, so this node's passes take turns.
+/// </param>
 internal sealed class GroupPass(ClusterContext cluster, ReplicaGroup group, FifoAsyncLock turns, CancellationToken stopping)
 {
     private const int AttemptsMax = 30;
@@ -30,7 +32,8 @@ internal sealed class GroupPass(ClusterContext cluster, ReplicaGroup group, Fifo
     public MemberTally Tally { get; } = new(group.Nodes);
 
     /// <summary>
-    /// The rate of a background pass, which waits for no single member and ends at the first difference. Null for a pass at full speed.
+    /// The rate limit of a background pass; null for a pass at full speed. A background pass also does not wait for an absent member,
+    /// and ends at the first difference.
     /// </summary>
     public int? RowsPerSecond { get; init; }
 
@@ -117,7 +120,7 @@ internal sealed class GroupPass(ClusterContext cluster, ReplicaGroup group, Fifo
         }
     }
 
-    /// <summary>Whether a page that lacks this member is tried again.</summary>
+    /// <summary>Whether the pass waits for this member, by comparing a page again if the member was absent from it.</summary>
     private bool IsAwaited(NodeId member) => RowsPerSecond is null && IsAlive(member) && !Tally.Missed.ContainsKey(member);
 
     private void Record(TableSchema table, ComparisonRound round, Dictionary<NodeId, PageDigest> digests)

@@ -27,7 +27,10 @@ internal sealed class GroupRepairParts
         }
     }
 
-    /// <summary>Counts a page. Digests do not say which rows differ, so that figure is a lower bound.</summary>
+    /// <summary>
+    /// Adds a compared page to the report's figures. Digests do not say which rows differ, so the number of
+    /// different rows is a lower bound.
+    /// </summary>
     public void Count(TableSchema table, IReadOnlyDictionary<NodeId, PageDigest> digests)
     {
         foreach (var (part, own, other) in PairsOf(table, digests))
@@ -38,7 +41,10 @@ internal sealed class GroupRepairParts
         }
     }
 
-    /// <summary>Counts a page of refilled members as sent. This node's own rows are counted with its first peer.</summary>
+    /// <summary>
+    /// Counts a page's rows as sent for each member that was refilled. If this node was refilled, its rows are added to
+    /// the figures of its first peer.
+    /// </summary>
     public void CountSent(TableSchema table, IReadOnlyDictionary<NodeId, PageDigest> digests, ImmutableArray<NodeId> refilled)
     {
         foreach (var (index, (part, own, other)) in PairsOf(table, digests).Index())

@@ -6,8 +6,8 @@ namespace Coterie.Repair.RaftGroups;
 
 /// <summary>Adds up the digests of one pass over a Raft group's rows, and decides which members a majority has outvoted. Pure.</summary>
 /// <remarks>
-/// The majority must agree on every page. If each page had its own, a member could be refilled from one that is wrong on another page,
-/// and that wrong row would then have a majority.
+/// The same majority must agree on every page. If each page could have a different majority, a member could be refilled from a member that
+/// is wrong on another page, and that wrong row would then have a majority.
 /// </remarks>
 internal sealed class MemberTally(ImmutableArray<NodeId> members)
 {

@@ -6,19 +6,26 @@ namespace Coterie.Repair.Schedule;
 /// </summary>
 internal sealed class ReturnedPeers
 {
-    /// <summary>Replay has ended once no hint was exchanged for this long. It pauses for up to five seconds after a failure.</summary>
+    /// <summary>
+    /// The time without any hint delivered or received after which the replay counts as ended. It is longer than the five seconds for which
+    /// a replay may pause after a failure.
+    /// </summary>
     private static readonly TimeSpan Quiet = TimeSpan.FromSeconds(6);
 
-    /// <summary>A replica that keeps missing writes keeps getting hints, and must still be repaired.</summary>
+    /// <summary>The longest delay. A replica that keeps missing writes keeps getting hints, and must still be repaired.</summary>
     private static readonly TimeSpan DelayMax = TimeSpan.FromMinutes(10);
 
     private readonly Dictionary<NodeId, TimeSpan> _returnedAt = [];
     private long _hints;
     private TimeSpan _lastHint;
 
-    /// <summary>A peer that returns again keeps its first time, so that a flapping link cannot prolong the delay.</summary>
+    /// <summary>
+    /// Records that a peer is reachable again. If the peer is already being delayed, its first time is kept, so that a flapping
+    /// link cannot prolong the delay.
+    /// </summary>
     public void Returned(NodeId peer, TimeSpan now) => _returnedAt.TryAdd(peer, now);
 
+    /// <summary>Ends the delay for each peer once the hints have stopped, or once it has lasted too long.</summary>
     /// <param name="hints">The number of hints that this node has delivered or received so far.</param>
     public void Observe(long hints, TimeSpan now)
     {

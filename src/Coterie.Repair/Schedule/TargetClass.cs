@@ -17,6 +17,9 @@ internal readonly record struct TargetClass(NodeId Peer, int? Rank, bool IsRelay
 
     public bool IsAwaited => Rank is not null;
 
-    /// <summary>Whether these targets may be compared now. A live relay is compared before all other peers, and never again.</summary>
+    /// <summary>
+    /// Whether these targets may be compared now. While this node has yet to copy from a live relay, only the relay's targets may. After
+    /// that copy, the relay is not compared again.
+    /// </summary>
     public bool HasTurn(Func<NodeId, bool> isAlive) => IsRelay == (Relay is { } relay && isAlive(relay));
 }
