@@ -1,4 +1,4 @@
 namespace Coterie.Replica.Deletes;
 
-/// <summary>An exchange would set a floor, cut or horizon that this replica must not adopt. Nothing was changed.</summary>
+/// <summary>Thrown if an exchange would set a floor, cut or horizon that this replica must not adopt. Nothing was changed.</summary>
 public sealed class ExchangeRefusedException(string message) : Exception(message);

@@ -32,7 +32,10 @@ public sealed class HeldSweeps(ClusterContext cluster, HorizonIndex horizons, Le
         ];
     }
 
-    /// <summary>An ordinary sweep needs the table's replicas. An early one needs all members, and they all vote on the time.</summary>
+    /// <summary>
+    /// Returns the down members that the table's overdue sweeps wait for. An ordinary sweep needs only the replicas of its range. An early
+    /// sweep needs all members, and so may a sweep by time, because all members vote on the time.
+    /// </summary>
     private IEnumerable<NodeId> Awaited(TableSchema table, List<NodeId> down)
     {
         var rules = DeletionRules.Of(table, skewMax);

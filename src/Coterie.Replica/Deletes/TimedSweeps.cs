@@ -6,8 +6,8 @@ using Microsoft.Extensions.Logging;
 namespace Coterie.Replica.Deletes;
 
 /// <summary>
-/// Moves the horizons of leaderless tables with <c>max_ttl</c> by time, and sweeps them. It needs no other replica, so these tables do not
-/// grow while one is away. See docs/decisions/0050-max-ttl.md.
+/// Advances the horizons of leaderless tables with <c>max_ttl</c> as time passes, and sweeps those tables. This needs no other replica, so
+/// the tables do not grow while a replica is down. See docs/decisions/0050-max-ttl.md.
 /// </summary>
 public sealed class TimedSweeps(Horizons horizons, Sweeps sweeps, ClusterClock time, ILiveness liveness, ILogger<TimedSweeps> logger)
     : BackgroundLoop

@@ -9,10 +9,13 @@ using Coterie.Storage;
 
 namespace Coterie.Replica.Feeds;
 
-/// <summary>Saves the pending writes of a range that this node has given up as logged batches, which go to its new replicas.</summary>
+/// <summary>
+/// Hands over a feed's pending writes in a range that this node has given up. It saves them as logged batches, whose replay sends
+/// them to the range's new replicas.
+/// </summary>
 /// <remarks>
-/// A failed write may have reached only this node, between the last comparisons of its table and of the pending rows. The other replicas
-/// then have its row without its pending row, or the reverse. The batch gives them both.
+/// A failed write may have reached only this node, between the last comparison of its table and that of the pending rows. The other
+/// replicas then have the write's row without its pending row, or the reverse. The batch gives them both.
 /// </remarks>
 public sealed class PendingHandover(ClusterContext cluster, IStorageEngine engine)
 {
@@ -52,7 +55,7 @@ public sealed class PendingHandover(ClusterContext cluster, IStorageEngine engin
     /// <returns>False if no holder accepts the batch for now.</returns>
     private async Task<bool> TryStoreAsync(List<ReadOnlyMemory<byte>> writes, CancellationToken cancellationToken)
     {
-        // A node at the end of its leave stores no batches.
+        // Store the batch on this node, unless the node is at the end of its leave and accepts no batches. Then use another member.
         var metadata = cluster.Metadata.Current;
         var holders = cluster.Gate.IsClosed ? metadata.Nodes.Keys.Except(metadata.Ring.Departing) : [cluster.Self];
         foreach (var holder in holders.Where(cluster.Liveness.IsAlive))

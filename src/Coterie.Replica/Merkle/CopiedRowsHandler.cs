@@ -86,7 +86,10 @@ public sealed class CopiedRowsHandler(
         return new CopiedRowsWrite(this, table, source, body, count, oldest, request.Reply);
     }
 
-    /// <summary>Whether the source is out of date for any entry. A backup's rows are refused whenever a mutation would be.</summary>
+    /// <summary>
+    /// Whether the entries must be refused, because their source is out of date for any of them. Rows from a backup are
+    /// refused whenever a mutation would be.
+    /// </summary>
     private bool Refuses(StorageId table, RowSource source, ReadOnlySpan<byte> entries)
     {
         var isRefused = source is FromBackup
@@ -112,7 +115,10 @@ public sealed class CopiedRowsHandler(
             && EntryList.TryRead(ref reader, out var key, out _) && !_leases.TryTake(table, DataKey.TokenOf(key), replica.Sender);
     }
 
-    /// <summary>An indexed table gets small pages, because its index entries can be many times as large as their rows.</summary>
+    /// <summary>
+    /// Returns the answer to a stored page. It asks for small pages if the table has indexes, because index entries can be
+    /// many times as large as their rows.
+    /// </summary>
     private RowsStored AnswerFor(StorageId table) => new(tables.IndexesOf(table) is null ? WantedBytes() : 0);
 
     private abstract record RowSource(Epoch Epoch);

@@ -4,12 +4,15 @@ using Coterie.Replica.Deletes;
 namespace Coterie.Replica.Merkle;
 
 /// <summary>
-/// Lets one peer at a time copy a group's rows to an incomplete replica. Otherwise each peer that finds the replica empty sends it all
-/// rows. A refused peer compares again a little later. Writer loop only.
+/// Lets only one peer at a time copy the rows of a group of ranges to this replica while the replica is incomplete. Otherwise each peer
+/// that finds the replica empty would send it all rows. A refused peer compares again a little later. Used only by the writer loop.
 /// </summary>
 internal sealed class CopyLeases(HorizonIndex horizons)
 {
-    /// <summary>Less than a full page of a copy. Smaller repairs need no lease.</summary>
+    /// <summary>
+    /// The size from which a page counts as part of a copy, and needs the lease. It is less than a full page.
+    /// Smaller repairs need no lease.
+    /// </summary>
     public const int PageBytesMin = 256 * 1024;
 
     /// <summary>How long a lease lasts after its holder's last page.</summary>

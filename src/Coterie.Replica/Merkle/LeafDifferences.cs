@@ -14,12 +14,15 @@ internal sealed class LeafDifferences(
 {
     private const int KeysPerStep = 128;
 
-    /// <summary>Rows that are not cached cost a disk read each, so several steps run at once. The I/O pool has more threads.</summary>
+    /// <summary>
+    /// The most steps that run at once. Several are worthwhile because each row that is not cached costs a disk read. The I/O
+    /// pool has more threads than this.
+    /// </summary>
     private const int LanesMax = 3;
 
     /// <summary>
-    /// The time for one log. The leaves of its remaining keys are no longer tracked. Otherwise a disk that cannot keep up with the writes
-    /// would make the hash requests of all tables time out.
+    /// The time limit for applying one log. After it, the leaves of the remaining keys are no longer tracked, and must be read whole.
+    /// Without the limit, a disk that cannot keep up with the writes would make the hash requests of all tables time out.
     /// </summary>
     private static readonly TimeSpan TimeMax = TimeSpan.FromSeconds(5);
 
@@ -73,7 +76,8 @@ internal sealed class LeafDifferences(
 
     private bool TryApply(Leaf leaf, ReadOnlySpan<byte> key, PooledBuffer rows)
     {
-        // A split needs the hashes of all rows. Leader-based tables have none.
+        // Give up if the key splits its leaf, because a split needs the hashes of all the leaf's rows. Also give up for leader-based
+        // tables, whose rows are not hashed.
         var splits = EntryHash.StartsLeaf(EntryHash.OfKey(key), leaves.Bits) && !key.SequenceEqual(leaf.Start);
         if (splits || tables.IsLeaderBased(new StorageId(MerkleLeaves.TableOf(key))))
         {

@@ -8,14 +8,15 @@ using Microsoft.Extensions.Logging;
 namespace Coterie.Replica.Merkle;
 
 /// <summary>
-/// Brings the hashes of Merkle leaves up to date, one update at a time. An update applies the logged keys to all tracked leaves, and reads
-/// some other leaves whole. Both use the same snapshot, so a leaf can be hashed while it is being written to.
+/// Brings the hashes of Merkle leaves up to date, one update at a time. An update applies the log of written keys to all
+/// tracked leaves, and rehashes some other leaves by reading all their rows. Both steps use the same snapshot, so a leaf can be
+/// hashed while it is being written to.
 /// </summary>
 public sealed class LeafHasher : IAsyncDisposable
 {
     private const int WaitingMax = 256;
 
-    /// <summary>An update begins no further leaf after this time, since other updates wait for it.</summary>
+    /// <summary>The time after which an update starts to read no further leaf, because other updates are waiting for it.</summary>
     private static readonly TimeSpan RehashTimeMax = TimeSpan.FromSeconds(2);
 
     private readonly IStorageEngine _engine;
@@ -29,7 +30,7 @@ public sealed class LeafHasher : IAsyncDisposable
     private int _waiting;
     private long _updates;
 
-    /// <summary>The number of the last update that took a log.</summary>
+    /// <summary>The sequence number of the last update that took a log of written keys from the tracker.</summary>
     private long _lastTaken;
 
     /// <summary>The log being applied. It outlives an update only if the I/O pool was full.</summary>
@@ -72,7 +73,8 @@ public sealed class LeafHasher : IAsyncDisposable
                 return null;
             }
 
-            // An update that began after this call has applied all the keys that this one must.
+            // If no leaf is to be read, skip the update when another has begun since this call: it has already applied all
+            // the keys that this call needs.
             DropDifferences();
             var views = select();
             return views.Count == 0 && _lastTaken > updatesBefore ? default(Rehashed) : await TryUpdateAsync(views, budget);

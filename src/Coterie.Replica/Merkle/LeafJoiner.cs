@@ -15,10 +15,15 @@ internal sealed class LeafJoiner(IStorageEngine engine, IStorageWriter writer, M
 {
     private const int LeavesPerStep = 512;
 
-    /// <summary>A table may have this many more leaves than expected, beside a quarter more.</summary>
+    /// <summary>
+    /// The allowance for surplus leaves. A table has too many if it exceeds the expected number by a quarter, plus about this many.
+    /// </summary>
     private const int SpareLeaves = 32;
 
-    /// <summary>Each table's surplus after its last pass. It remains in leader-based tables, whose entries are not counted.</summary>
+    /// <summary>
+    /// The number of surplus leaves that each table still had after its last pass, which does not cause another pass. Leader-based tables
+    /// keep a surplus, because their entries are not counted.
+    /// </summary>
     private readonly Dictionary<uint, long> _surplusLeft = [];
     private byte[]? _next;
 
@@ -97,7 +102,7 @@ internal sealed class LeafJoiner(IStorageEngine engine, IStorageWriter writer, M
         }
         catch (StorageCorruptException)
         {
-            // Any boundary is correct. Reads of the leaf report the damage.
+            // Keep the boundary, since leaves are correct with any boundaries. Reads of the leaf will report the damage.
             return true;
         }
     }

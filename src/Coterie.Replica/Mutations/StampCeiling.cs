@@ -14,7 +14,10 @@ internal sealed class StampCeiling(long stored)
     private long _greatest = stored;
     private long _ceiling = stored;
 
-    /// <summary>A bound on the timestamps that no slot has: those from before the start, and those of copied rows.</summary>
+    /// <summary>
+    /// An upper bound on the timestamps that <see cref="ClockStamps"/> does not track per row: those from before this node's
+    /// start, and those of copied rows.
+    /// </summary>
     public long Floor { get; private set; } = stored;
 
     /// <summary>The lowest known bound on all the timestamps. Thread-safe.</summary>

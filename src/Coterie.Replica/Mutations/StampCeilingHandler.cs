@@ -25,7 +25,11 @@ public sealed class StampCeilingHandler(ClockStamps stamps, LiveTables tables, I
     private byte[] AnswerTo(StampCeilings asked) =>
         new StampCeilings([.. asked.Tables.Select(one => (one.Table, stamps.GreatestOf(one.Table)))]).ToBytes();
 
-    /// <returns>Null if the sender chose this replica before a move, whose new replicas may have asked for the ceilings already.</returns>
+    /// <summary>Adds the raised ceilings to the batch.</summary>
+    /// <returns>
+    /// Null if the request is refused because it was routed before a range move. The range's new replicas may have fetched the ceilings
+    /// already, and would miss the raise.
+    /// </returns>
     private List<PendingCeiling>? Adopt(StampCeilings asked, Epoch placed, StorageBatch batch) => placed < tables.LeastPlaced
         ? null
         : [.. asked.Tables.Where(one => tables.Keeps(one.Table)).Select(one => stamps.Adopt(one.Table, one.Ceiling, batch))];

@@ -11,8 +11,8 @@ using Coterie.Storage;
 namespace Coterie.Replica.RaftGroups;
 
 /// <summary>
-/// Hashes one page of the data that is live at a given time. Deletions, what they shadow and expired cells are left out, because Raft
-/// members sweep them at different times. May block on the disk.
+/// Hashes one page of the data that is live at a given time. Deletions, the data that they shadow and expired cells are left out, because
+/// Raft members sweep them at different times. May block on the disk.
 /// </summary>
 internal sealed class LiveRowsDigest(IEngineSnapshot store, CreationTime liveAt)
 {

@@ -8,8 +8,8 @@ using Coterie.Storage.Writer;
 namespace Coterie.Replica.RaftGroups;
 
 /// <summary>
-/// Has a Raft member start over if its log contradicts that of a leader with a majority. Without that proof, the leader may be the one that
-/// is alone with its history. See docs/decisions/0009-leader-based.md.
+/// Makes a Raft member discard its state and start over if its log contradicts a leader's. It first checks that the leader has a majority,
+/// because otherwise the leader's log may be the one that no other member shares. See docs/decisions/0009-leader-based.md.
 /// </summary>
 internal sealed class LogDisputes(GroupMembers members, GroupParts parts)
 {

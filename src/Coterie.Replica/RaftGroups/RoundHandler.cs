@@ -80,7 +80,8 @@ public sealed class RoundHandler(
     {
         try
         {
-            // At a later epoch, the ranges may be others, and the table's rows may have been removed before the snapshot.
+            // Refuse if the epoch has changed since the round began. The group's ranges may then be different, and the table's rows may
+            // have been removed before the snapshot was taken.
             var owned = tables.RangesOf(asked.Round.Group, asked.Table);
             return tables.Epoch != snapshot.Epoch || asked.LiveAt.CompareTo(snapshot.TakenAt) < 0
                 ? (ReplyStatus.Stale, [])

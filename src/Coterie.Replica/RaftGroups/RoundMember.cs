@@ -7,7 +7,10 @@ using Coterie.Replica.RaftGroups.StateMachine;
 
 namespace Coterie.Replica.RaftGroups;
 
-/// <summary>A Raft member's part in comparisons: it joins rounds, proposes their marks, and is refilled. Thread-safe.</summary>
+/// <summary>
+/// One Raft member's side of the comparison of a group's members. It joins rounds, appends a round's mark if it leads, and refills
+/// its rows on request. Thread-safe.
+/// </summary>
 /// <param name="changed">Called outside the lock when the member has new work.</param>
 internal sealed class RoundMember(
     MemberContext member, RoundSnapshots snapshots, TimestampProposer stamps, MemberRestore restore, Action changed)
@@ -77,7 +80,10 @@ internal sealed class RoundMember(
         }
     }
 
-    /// <summary>Starts to replace this member's rows. Returns false if it leads: reads would wait, so it hands over first.</summary>
+    /// <summary>
+    /// Starts to replace this member's rows. Returns false if the member is the leader: it must hand over the leadership first, because
+    /// reads would otherwise wait for the refill.
+    /// </summary>
     public bool TryRefill()
     {
         bool leads;

@@ -5,10 +5,13 @@ using Coterie.Storage.Cache;
 
 namespace Coterie.Replica.Reads;
 
-/// <summary>Answers a scan from a partition's start out of the row cache, or collects its rows for the cache. Reused.</summary>
+/// <summary>
+/// Answers a scan that begins at a partition's start from the row cache, or collects the scanned rows for the cache. An
+/// instance is reused for many reads.
+/// </summary>
 /// <remarks>
-/// A scan that meets a dead row is left to <see cref="TombstoneCache"/>, which can skip such rows. So is a read of live rows only, which
-/// expects them.
+/// The rows of a scan that meets a dead row are not cached, because <see cref="TombstoneCache"/> can skip such rows. A read of live rows
+/// only does not use this cache either, because it expects to meet dead rows.
 /// </remarks>
 internal sealed class FirstRowsRead(ReadSource source, Page page)
 {
@@ -38,7 +41,10 @@ internal sealed class FirstRowsRead(ReadSource source, Page page)
         return false;
     }
 
-    /// <summary>Adds the cached rows to the page. Returns false if too few are live: further rows would be of a later state.</summary>
+    /// <summary>
+    /// Adds the cached rows to the page. Returns false if too few of them are live to complete it. The scan cannot just continue after
+    /// them, because further rows would come from a later state of the store.
+    /// </summary>
     /// <param name="last">The entry key of the row that reached a limit.</param>
     public bool TryAnswer(scoped ReadOnlySpan<byte> partition, out PageEnd pageEnd, out ReadOnlySpan<byte> last)
     {
@@ -79,6 +85,6 @@ internal sealed class FirstRowsRead(ReadSource source, Page page)
         source.Rows!.AddFirstRows(_rows.Span, _permit);
     }
 
-    /// <summary>Gives up the buffer, since thousands of reads may be pooled.</summary>
+    /// <summary>Releases the buffer, since thousands of idle reads may be pooled and each would otherwise keep one.</summary>
     public void Clear() => _rows.Release();
 }

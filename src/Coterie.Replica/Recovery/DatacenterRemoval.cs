@@ -14,7 +14,8 @@ internal static class DatacenterRemoval
     {
         var staying = metadata.Nodes.Values.Where(node => node.Datacenter != lost && !metadata.Ring.Leaving.Contains(node.Id)).ToList();
 
-        // A dropped keyspace cannot be altered, and the members of its Raft groups could not be removed.
+        // Permanently remove the dropped leader-based keyspaces whose replication would have to change. A dropped keyspace cannot be
+        // altered, and the lost members could then not be removed from its Raft groups.
         var dropped = metadata.Stored.Values.Where(keyspace => keyspace.IsLeaderBased && !metadata.Keyspaces.ContainsKey(keyspace.Name));
         foreach (var keyspace in dropped.Where(keyspace => Without(keyspace.RequestedReplication, lost, heir, staying) is not null))
         {
@@ -35,6 +36,7 @@ internal static class DatacenterRemoval
         }
     }
 
+    /// <summary>Returns the replication that a keyspace gets once the lost data centre is removed.</summary>
     /// <returns>Null if the replication can stay as it is.</returns>
     private static ReplicationStrategy? Without(ReplicationStrategy replication, string lost, string heir, List<NodeInfo> staying)
     {

@@ -26,7 +26,7 @@ internal sealed class LostGroups(ClusterMetadata metadata, LeaderLayout layout, 
         if (roster.Restart is { } restart && roster.Nodes[restart.MemberId] is var source
             && reports.GetValueOrDefault(source)?.Incarnation == restart.Incarnation && !members.Exists(member => member.Node == source))
         {
-            // The source of an empty restart is about to join.
+            // An earlier restart without a copy is under way, and its source node is about to join the group.
             return false;
         }
 

@@ -9,7 +9,9 @@ namespace Coterie.Replica.Recovery;
 /// <summary>Derives a takeover's entries and its losses from one survey of the members' stores. Pure.</summary>
 internal sealed class RecoveryPlan
 {
-    /// <summary>After this time, a member that has lost its store and has recovered counts as a survivor again.</summary>
+    /// <summary>
+    /// How long a loss of a store counts as recent. After that, a member that has recovered from the loss counts as a survivor again.
+    /// </summary>
     private static readonly TimeSpan RecentFor = TimeSpan.FromDays(1);
 
     private readonly ClusterMetadata _metadata;
@@ -29,7 +31,8 @@ internal sealed class RecoveryPlan
         _unfenced = [.. reports.Keys.Where(node => reports[node].LostAt is not { } lost || lost > metadata.Nodes[node].ReplacedAt)];
         Silent = [.. metadata.Nodes.Keys.Except([.. gone, .. metadata.Ring.Gone, .. reports.Keys])];
 
-        // With only two voters, a voter that has lost its store still votes.
+        // Find the members whose votes were lost with their stores. With only two voters there are none, because a voter that has
+        // lost its store then still votes.
         var forgotten = reports.Keys.Where(node => reports[node].LostAt is null && metadata.Voters.Length > 2);
         Removal = new TakeOver(gone.Intersect(metadata.Nodes.Keys).Except(metadata.Ring.Gone), [.. forgotten]);
     }
@@ -68,7 +71,10 @@ internal sealed class RecoveryPlan
             Streams: Names(stopped.Where(static table => table is { Feed: null, Feeds: [.., { Options.IsOn: true }] })));
     }
 
-    /// <summary>An incarnation is the time of its loss.</summary>
+    /// <summary>
+    /// Whether a member has lost its store recently, or has not recovered from the loss. An incarnation is the time of
+    /// the loss, in Unix milliseconds.
+    /// </summary>
     private static bool IsEmptied(StoreReport store, DateTimeOffset now) => store.LostAt is not { } lost
         || (lost.Value > 0
             && (store.Incarnation > (now - RecentFor).ToUnixTimeMilliseconds() || store.Copies.Any(static copy => copy.IsPassive)));
@@ -80,7 +86,10 @@ internal sealed class RecoveryPlan
     private bool IsInParent(GroupSource source) => _layout.Groups[source.Group] is { HasBegun: false, Parent.Group: var parent }
         && _sources.Any(other => other.Group == parent && other.HasCopy);
 
-    /// <summary>Also finds a Raft group whose members were all emptied, which has started again by itself, without rows.</summary>
+    /// <summary>
+    /// Whether the keyspace has a range without an intact replica, other than in the groups that are to restart. This also finds a Raft
+    /// group whose members were all emptied, and which has started again by itself without rows.
+    /// </summary>
     private bool HasLostRange(KeyspaceSchema keyspace)
     {
         var intact = _reports.Keys.Except(_emptied).ToHashSet();

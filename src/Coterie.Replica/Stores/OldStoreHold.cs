@@ -4,7 +4,10 @@ using Microsoft.Extensions.Logging;
 
 namespace Coterie.Replica.Stores;
 
-/// <summary>Keeps a node with an old store waiting until <see cref="SetAsideRule"/> lets it go, and then stops the node.</summary>
+/// <summary>
+/// Keeps a node with an old store out of service until <see cref="SetAsideRule"/> allows the store to be set
+/// aside, and then stops the node.
+/// </summary>
 /// <param name="witness">The member that remembers a later state of the store.</param>
 internal sealed partial class OldStoreHold(StoreWatchParts parts, NodeId witness)
 {
@@ -47,7 +50,8 @@ internal sealed partial class OldStoreHold(StoreWatchParts parts, NodeId witness
         var cluster = parts.Cluster;
         var sound = await SoundMembersAsync(cancellationToken);
 
-        // The store's own metadata is old too. The latest may also say that this node was removed or replaced, which stops it.
+        // Fetch the latest metadata, because the store's own is old too. It may also say that this node was removed or
+        // replaced, which stops the node.
         await cluster.CatchUpAsync();
         var metadata = cluster.Metadata.Current;
         if (!metadata.Nodes.ContainsKey(cluster.Self) || metadata.Ring.Gone.Contains(cluster.Self))

@@ -6,8 +6,8 @@ using Coterie.Model.Wire;
 namespace Coterie.Replica.Stores;
 
 /// <summary>
-/// Finds out whether this node's store is an earlier copy, by asking its witnesses, and keeps the <see cref="StoreGate"/> closed to those
-/// that it has not asked. See docs/decisions/0046-old-disks.md.
+/// Finds out whether this node's store is an earlier copy, by asking its witnesses. It keeps the <see cref="StoreGate"/> closed to each
+/// witness until that witness has answered. See docs/decisions/0046-old-disks.md.
 /// </summary>
 /// <remarks>Call <see cref="CloseGate"/> before the node listens, and start the loop after the failure detector.</remarks>
 public sealed class OldStoreWatch(StoreWatchParts parts) : BackgroundLoop
@@ -19,7 +19,8 @@ public sealed class OldStoreWatch(StoreWatchParts parts) : BackgroundLoop
     private readonly long _began = parts.Cluster.Time.GetTimestamp();
     private readonly TaskCompletionSource _checked = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    // Has at most one reply for each witness, since a witness is not asked again before its reply has been taken.
+    // The replies that are yet to be processed. There is at most one for each witness, since a witness is not asked again
+    // before its reply has been taken.
     private readonly Queue<(NodeId Witness, PositionAnswer? Answer)> _replies = [];
     private Witnesses _witnesses = new(isStoreNew: false);
     private volatile OldStoreHold? _hold;
@@ -49,8 +50,8 @@ public sealed class OldStoreWatch(StoreWatchParts parts) : BackgroundLoop
     }
 
     /// <summary>
-    /// Has the witnesses record this start, and waits for those that answer. Never completes if the store is old. Call it only once no
-    /// other process runs as this member, because that one would then seem old.
+    /// Has the witnesses record this start, and waits for those that answer. Never completes if the store is old. Call it only after
+    /// checking that no other process runs as this member, because the new start would make that process's store seem old.
     /// </summary>
     public async Task RecordStartAsync(CancellationToken cancellationToken)
     {
@@ -89,7 +90,10 @@ public sealed class OldStoreWatch(StoreWatchParts parts) : BackgroundLoop
         return isChecking;
     }
 
-    /// <summary>Whether this node has its data, and has passed the check of a witness that found another store old.</summary>
+    /// <summary>
+    /// Whether an old store may be refilled from this node. This node must have its data, and must have passed the check of the witness
+    /// that found the other store old.
+    /// </summary>
     internal bool IsSoundFor(NodeId witness)
     {
         using (_lock.Enter())
@@ -201,7 +205,8 @@ public sealed class OldStoreWatch(StoreWatchParts parts) : BackgroundLoop
 
     private void OnReply(NodeId witness, ReplyStatus status, ReadOnlySpan<byte> body)
     {
-        // Below that level, the witness may run a version without this message, and no witness remembers anything.
+        // Treat a refusal as an empty answer below the format level of store positions. The witness may then run a version without this
+        // message, and no witness remembers anything yet.
         var mayBeUnknown = status is ReplyStatus.Failed or ReplyStatus.Overloaded && Metadata.FormatLevel < StorePosition.Since;
         var answer = mayBeUnknown ? default(PositionAnswer) : PositionAnswer.In(status, body);
         using (_lock.Enter())

@@ -5,8 +5,10 @@ using Coterie.Replica.Local;
 
 namespace Coterie.Replica.Stores;
 
-/// <summary>The history and the count of this node's store.</summary>
-/// <remarks>Invariant: <see cref="Position"/> is durable, so no witness hears of anything that a crash could take back.</remarks>
+/// <summary>
+/// The record of this node's own store: its history of starts, and its count, which is its total running time in milliseconds.
+/// </summary>
+/// <remarks>Invariant: <see cref="Position"/> is durable, so a witness never learns of a position that a crash could undo.</remarks>
 public sealed class OwnStore(LocalState state, TimeProvider time)
 {
     private volatile StoreHistory _history = new(0, []);
@@ -15,12 +17,15 @@ public sealed class OwnStore(LocalState state, TimeProvider time)
 
     public StoreHistory History => _history;
 
-    /// <summary>Whether the store was created or accepted in this start. No witness can then know a later state of it.</summary>
+    /// <summary>
+    /// Whether the store was created during this start, or was an old store that the operator has accepted during it. No witness can
+    /// then know a later state of it.
+    /// </summary>
     public bool IsNew { get; private set; }
 
     public StorePosition Position => new(_history.Created, new StoreProgress(_history.Starts[^1].Start, Volatile.Read(ref _count)));
 
-    /// <summary>The count to store next.</summary>
+    /// <summary>The store's total running time up to now, in milliseconds. It is the next count to be stored.</summary>
     public long NextCount => _history.Starts[^1].Count + (long)time.GetElapsedTime(_startedAt).TotalMilliseconds;
 
     /// <summary>Records this start. It must complete before anything else is used.</summary>
@@ -46,7 +51,10 @@ public sealed class OwnStore(LocalState state, TimeProvider time)
         IsNew = true;
     }
 
-    /// <summary>Orders a new store after an earlier one, even if that was created under a clock that was ahead.</summary>
+    /// <summary>
+    /// Raises a new store's creation time above that of an earlier store of this member, which a witness remembers. That is needed if the
+    /// earlier store was created under a clock that was ahead.
+    /// </summary>
     internal Task FollowAsync(StorePosition earlier) => earlier.Created < _history.Created || _history.Lists(earlier.Progress.Start)
         ? Task.CompletedTask
         : SaveAsync(_history with { Created = earlier.Created + 1 });

@@ -16,7 +16,9 @@ internal readonly record struct PositionAnswer(StorePosition Remembered, bool Ha
     /// <summary>Whether the witness has not finished checking its own store with the asking node.</summary>
     public bool IsChecking { get; init; }
 
-    /// <summary>Whether an old store may be refilled from the witness. Set only for a request that comes from one.</summary>
+    /// <summary>
+    /// Whether an old store may be refilled from the answering node. Set only if the request comes from a node with an old store.
+    /// </summary>
     public bool IsSound { get; init; }
 
     public void Write(IBufferWriter<byte> destination)

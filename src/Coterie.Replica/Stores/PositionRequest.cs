@@ -5,7 +5,10 @@ namespace Coterie.Replica.Stores;
 
 /// <summary>Asks a member what it remembers of the sender's store, and optionally to remember a new position.</summary>
 /// <param name="Position">The position to record; none to only ask.</param>
-/// <param name="CheckedStart">The remembered start that the sender has found harmless. The witness replaces no other.</param>
+/// <param name="CheckedStart">
+/// The id of the start that the witness remembers, which the sender has checked against its own history. The witness records the new
+/// position only if it remembers this start or none.
+/// </param>
 /// <param name="FoundOldBy">The witness that showed the sender's store to be old; the default id if there is none.</param>
 internal readonly record struct PositionRequest(StorePosition Position, long CheckedStart, NodeId FoundOldBy) : IWritable
 {

@@ -14,8 +14,11 @@ internal sealed class RememberedStores : IWritable
 
     public PositionAnswer Of(NodeId member) => _stores.GetValueOrDefault(member);
 
-    /// <summary>Records a member's new start, unless that would replace a memory which the member has not checked.</summary>
-    /// <returns>Whether the start is new.</returns>
+    /// <summary>
+    /// Records a member's new start. It is refused if this node remembers another start that the member has not checked yet, because that
+    /// start may prove the member's store to be old.
+    /// </summary>
+    /// <returns>Whether a new start was recorded.</returns>
     public bool TryRecord(NodeId member, PositionRequest request)
     {
         var (known, start) = (Of(member).Remembered.Progress.Start, request.Position.Progress.Start);

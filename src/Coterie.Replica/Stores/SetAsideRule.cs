@@ -3,7 +3,10 @@ using Coterie.Model.Metadata.Ring;
 
 namespace Coterie.Replica.Stores;
 
-/// <summary>Decides whether an old store may be set aside: most replicas of each of its ranges must be sound. Pure.</summary>
+/// <summary>
+/// Decides whether an old store may be set aside. For each of its ranges, more than half of the replicas must be sound: they have their
+/// data, and their own stores are not old. Pure.
+/// </summary>
 internal static class SetAsideRule
 {
     /// <summary>Why the store must stay; null if it may be set aside.</summary>

@@ -7,12 +7,16 @@ namespace Coterie.Replica.Stores;
 
 /// <summary>A store's record of its starts. Used to decide whether a witness has recorded a later position. Pure.</summary>
 /// <param name="Created">See <see cref="StorePosition.Created"/>.</param>
-/// <param name="Starts">The latest starts, oldest first. Each has a count that is one above the last of the start before it.</param>
+/// <param name="Starts">
+/// The latest starts, oldest first. Each has the count at which it began, which is one above the last count of the previous start.
+/// </param>
 public sealed record StoreHistory(long Created, ImmutableArray<StoreProgress> Starts) : IWritable
 {
     public const int StartsMax = 256;
 
-    /// <summary>How far apart the snapshots of a cluster that is rolled back may be.</summary>
+    /// <summary>
+    /// The longest time between the nodes' snapshots for which the rollback of a whole cluster is not mistaken for an old disk.
+    /// </summary>
     public static readonly TimeSpan SnapshotsApartMax = TimeSpan.FromMinutes(1);
 
     /// <summary>The witness that has shown this store to be old; null if none has.</summary>
@@ -28,8 +32,11 @@ public sealed record StoreHistory(long Created, ImmutableArray<StoreProgress> St
 
     public bool Lists(long start) => Starts.Any(one => one.Start == start);
 
-    /// <summary>Whether a witness's memory proves that this store is an earlier copy.</summary>
-    /// <param name="witnessHasRunSince">If true, the witness cannot have returned from a snapshot that was taken a moment later.</param>
+    /// <summary>Whether the position that a witness remembers proves that this store is an earlier copy.</summary>
+    /// <param name="witnessHasRunSince">
+    /// Whether the witness has run without a restart since it heard the position. If so, it cannot have been restored from a slightly later
+    /// snapshot itself, and no tolerance applies.
+    /// </param>
     /// <param name="count">The count of the current start.</param>
     public bool IsBehind(StorePosition remembered, bool witnessHasRunSince, long count)
     {

@@ -8,8 +8,8 @@ using Coterie.Replica.Local;
 namespace Coterie.Replica.Stores;
 
 /// <summary>
-/// Remembers how far other members' stores have come, and tells them. A new start is stored before it is confirmed, and counts are stored
-/// in the background. Register it for <see cref="Verb.StorePosition"/>.
+/// This node's role as a witness: it remembers the positions of other members' stores, and tells each member its own on request. A new
+/// start is stored before it is confirmed, and counts are stored in the background. Register it for <see cref="Verb.StorePosition"/>.
 /// </summary>
 /// <param name="own">Supplies the state of this node's own store, which each answer includes.</param>
 public sealed class StoreWitness(LocalState state, IMetadataView metadata, OldStoreWatch own) : BackgroundLoop, IRequestHandler

@@ -5,8 +5,8 @@ using Coterie.Storage.Writer;
 namespace Coterie.Replica.Stores;
 
 /// <summary>
-/// A durable note that the store took rows, hints or batches while a witness had not been asked. If the store then proves old, it may have
-/// the only copy of acknowledged writes. Register it with the storage writer, both as a follower and as a listener.
+/// Keeps a durable note that the store has accepted rows, hints or batches before all witnesses had answered. If the store then proves to
+/// be old, it may have the only copy of acknowledged writes. Register it with the storage writer, both as a follower and as a listener.
 /// </summary>
 /// <remarks>The note is part of the batch of the first such write, so it needs no sync and cannot be lost without that write.</remarks>
 public sealed class UncheckedWrites(LocalState state) : IBatchFollower, IWriteListener
@@ -50,14 +50,17 @@ public sealed class UncheckedWrites(LocalState state) : IBatchFollower, IWriteLi
         }
     }
 
-    /// <summary>Call it before the gate opens. Once all witnesses have answered, the store is not old, and the note is removed.</summary>
+    /// <summary>
+    /// Sets whether all witnesses have answered. If so, the store is not old and the note is removed; if not, the next write adds the note.
+    /// Call it before the gate opens.
+    /// </summary>
     internal void SetWitnesses(bool haveAllAnswered) => _due = haveAllAnswered ? Change.Remove : Change.Add;
 
     private static bool HasWrites(StorageBatch batch)
     {
         foreach (var item in batch)
         {
-            // Settled rows come from another replica.
+            // Count only ordinary merges. Rows that are merged as settled come from another replica, so this store is not their only copy.
             if (item is { Area: StorageArea.Data, Operation: BatchOperation.Merge }
                 or { Area: StorageArea.Hints, Operation: BatchOperation.Put })
             {

@@ -10,7 +10,9 @@ internal sealed class Witnesses(bool isStoreNew)
 {
     private readonly Dictionary<NodeId, Witness> _all = [];
 
-    /// <summary>True until each of the first witnesses has answered or failed to.</summary>
+    /// <summary>
+    /// True during the first round of requests, which lasts until each initial witness has answered or its request has failed.
+    /// </summary>
     public bool IsInFirstRound { get; private set; } = !isStoreNew;
 
     /// <summary>Whether witnesses are to record this start.</summary>
@@ -24,7 +26,10 @@ internal sealed class Witnesses(bool isStoreNew)
         !IsInFirstRound && _all.Values.All(witness => witness.HasFailed || (IsSettled(witness) && !witness.IsChecking));
 
     /// <summary>Sets the witnesses.</summary>
-    /// <param name="hasWorkedWith">Whether a member was already known. It need not wait if it becomes a witness only now.</param>
+    /// <param name="hasWorkedWith">
+    /// Whether a member was already known. If such a member becomes a witness only now, traffic with it continues
+    /// without waiting for its answer.
+    /// </param>
     public void Follow(IReadOnlySet<NodeId> watched, Func<NodeId, bool> hasWorkedWith)
     {
         foreach (var former in _all.Keys.Where(node => !watched.Contains(node)).ToList())
@@ -44,7 +49,7 @@ internal sealed class Witnesses(bool isStoreNew)
 
     public bool IsClosedTo(NodeId node) => IsInFirstRound || _all.GetValueOrDefault(node) is { IsClosed: true };
 
-    /// <summary>Whether this node still has something to ask of the given one.</summary>
+    /// <summary>Whether this node has yet to finish checking its store with the given node.</summary>
     public bool IsChecking(NodeId node) => IsInFirstRound || (_all.GetValueOrDefault(node) is { } witness && !IsSettled(witness));
 
     /// <summary>Makes the next request to a witness due at once, because it is known to be up.</summary>
@@ -106,7 +111,10 @@ internal sealed class Witnesses(bool isStoreNew)
 
     private bool MayRecord(Witness witness) => Records && !IsInFirstRound && witness.HasAnswered;
 
-    /// <summary>The first request to record the start is no repetition, so it does not wait.</summary>
+    /// <summary>
+    /// Returns when the next request to the witness is due. The first request to record this start is due at
+    /// once, because it is not a retry.
+    /// </summary>
     private TimeSpan DueAt(Witness witness) => MayRecord(witness) && !witness.WasToRecord ? TimeSpan.Zero : witness.RetryAt;
 
     private void EndFirstRound() => IsInFirstRound &= !_all.Values.All(static witness => witness.HasAnswered || witness.HasFailed);

@@ -11,8 +11,9 @@ namespace Coterie.Replica.RaftGroups.StateMachine;
 /// first timestamp-only entry after the round has begun. A member has one round at a time. Guarded by the member's lock.
 /// </summary>
 /// <remarks>
-/// After a restart or a fetch, the tables are ahead of the applied index. But they are never ahead of a mark that was proposed after the
-/// round began here, and both events end the round. See docs/decisions/0047-comparing-raft-members.md.
+/// After a restart or a fetch of the group's rows, the tables can be ahead of the applied index. That does no harm: a restart or a fetch
+/// ends the current round, and the tables are never ahead of a mark that was proposed after the round began here. See
+/// docs/decisions/0047-comparing-raft-members.md.
 /// </remarks>
 internal sealed class RoundSnapshots(MemberContext member)
 {
@@ -26,7 +27,7 @@ internal sealed class RoundSnapshots(MemberContext member)
 
     public bool IsIn(GroupRound round) => _round?.Round == round;
 
-    /// <summary>Replaces the current round, whose driver may have died.</summary>
+    /// <summary>Begins a round. It replaces any current round, because the node that ran that round may have died.</summary>
     public void Begin(RoundBegin round)
     {
         End();
@@ -47,7 +48,10 @@ internal sealed class RoundSnapshots(MemberContext member)
         }
     }
 
-    /// <summary>Looks for the mark among newly committed entries. Returns how many of them may share a write with the first.</summary>
+    /// <summary>
+    /// Looks for the round's mark among newly committed entries. Returns how many of the entries may be applied in one write: those up to
+    /// and including the mark, or all of them if it is not among them.
+    /// </summary>
     public int FindMark(List<RaftEntry> entries)
     {
         var at = HasWork && _mark is null

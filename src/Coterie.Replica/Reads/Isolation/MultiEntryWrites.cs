@@ -51,7 +51,9 @@ public sealed class MultiEntryWrites : IWriteListener
         _writing.Clear();
     }
 
-    /// <summary>Returns a number that each such write changes, or null while one is in progress.</summary>
+    /// <summary>
+    /// Returns a version that changes with each write of several entries in the token's stripe; null while such a write is in progress.
+    /// </summary>
     internal int? VersionOf(Token token)
     {
         Volatile.ReadBarrier();

@@ -7,8 +7,8 @@ using Coterie.Storage;
 namespace Coterie.Replica.Reads.Isolation;
 
 /// <summary>
-/// Opens the snapshots of reads. It holds one that a coordinator has named until the coordinator releases it or the read times out.
-/// See docs/decisions/0036-read-isolation.md.
+/// Opens the snapshots that reads use. If the coordinator has given a snapshot an id, the snapshot is kept until the coordinator releases
+/// it or the read times out. See docs/decisions/0036-read-isolation.md.
 /// </summary>
 public sealed class ReadSnapshots(IStorageEngine engine, TombstoneCache tombstones, TimeProvider time) : IRequestHandler
 {

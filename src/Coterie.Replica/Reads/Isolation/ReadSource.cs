@@ -8,7 +8,7 @@ namespace Coterie.Replica.Reads.Isolation;
 /// <summary>Supplies one read with entries: the current ones through the caches, or those of a snapshot.</summary>
 internal sealed class ReadSource(IStorageEngine engine, RowCache rows, TombstoneCache tombstones)
 {
-    /// <summary>Null to read the current state.</summary>
+    /// <summary>The snapshot to read from; null to read the current state.</summary>
     public ReadSnapshot? Snapshot { get; set; }
 
     public IStorageReader Store => Snapshot?.Store ?? engine;
