@@ -11,17 +11,18 @@ using Coterie.Model.Wire;
 namespace Coterie.Server.Feeds;
 
 /// <summary>
-/// Makes sure that a majority of the table's replicas has the writes of one round, before they get their numbers. A pending row does not
-/// prove that, since repair copies it without its write. So the replicas are asked, and a write that too few of them have is sent again.
+/// Ensures that a majority of the table's replicas has each write of a sequencer's round, before the writes get their numbers in the feed.
+/// A pending row does not prove that, since repair copies it separately from its write. So the replicas are asked, and a write that too
+/// few of them have is sent again.
 /// </summary>
 internal sealed class MajorityCheck
 {
     private const int ResentAtOnce = 256;
 
-    /// <summary>The wait for a replica's answer. Without the answer, some writes are sent again needlessly.</summary>
+    /// <summary>How long to wait for a replica's answer. A missed answer only causes some writes to be sent again needlessly.</summary>
     private static readonly TimeSpan AnswerTime = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>A write that is dated further ahead than this was created by a wrong clock.</summary>
+    /// <summary>How far in the future a write's creation time may be. A later time must have come from a wrong clock.</summary>
     private static readonly TimeSpan AheadMax = TimeSpan.FromMinutes(1);
 
     private readonly FeedRows _rows;
@@ -59,12 +60,18 @@ internal sealed class MajorityCheck
     }
 
     /// <summary>Asks the replicas of these pending rows. They answer while the rows are read, so a round takes no longer.</summary>
-    /// <returns>Null below the format level, and in a leader-based keyspace, where only a committed write has a pending row.</returns>
+    /// <returns>
+    /// Null if no check is made: below the format level that has it, and in a leader-based keyspace, where only a
+    /// committed write has a pending row.
+    /// </returns>
     public static MajorityCheck? Begin(FeedRows rows, int shard, IReadOnlyCollection<byte[]> keys) =>
         rows.IsLeaderBased || rows.Cluster.Metadata.Current.FormatLevel < FeedOptions.MajoritySince ? null : new(rows, shard, keys);
 
     /// <summary>Returns those of the writes that a majority has. The others stay pending, and are offered again.</summary>
-    /// <remarks>Replicas refuse a write that is too old. They confirm it once repair has compared each of them with the others.</remarks>
+    /// <remarks>
+    /// A write that is too old cannot be sent again, because replicas refuse it. They confirm such a write once repair has
+    /// compared each of them with the others.
+    /// </remarks>
     public async Task<List<ReadOnlyMemory<byte>>> ConfirmAsync(List<ReadOnlyMemory<byte>> writes)
     {
         var unconfirmed = writes.Index().Select(write => NeedOf(write.Index, write.Item)).OfType<Need>().ToList();
@@ -84,7 +91,8 @@ internal sealed class MajorityCheck
         return [.. writes.Where((_, index) => !lacking.Contains(index))];
     }
 
-    /// <returns>Null if the table was truncated after the write, which is then to have no row.</returns>
+    /// <summary>Returns what must be confirmed for a write.</summary>
+    /// <returns>Null if the table was truncated after the write, so that no replica needs to have its row.</returns>
     private Need? NeedOf(int index, ReadOnlyMemory<byte> write)
     {
         var mutation = new MutationReader(write.Span);
@@ -93,7 +101,8 @@ internal sealed class MajorityCheck
             return null;
         }
 
-        // Since a reset of floors, replicas have refused writes from the future. So such a write is from before the reset.
+        // After a reset of floors, treat a write from the future as created at the reset. Replicas have refused such writes since then, so
+        // it must be from before the reset.
         var reset = _rows.Cluster.Metadata.Current.FloorReset;
         var isFromFuture = mutation.Created.Milliseconds - _rows.Now.Milliseconds > AheadMax.TotalMilliseconds;
         var created = isFromFuture && reset.Epoch != Epoch.Zero ? reset.Floor : mutation.Created;

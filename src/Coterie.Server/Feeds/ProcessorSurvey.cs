@@ -67,7 +67,7 @@ public sealed class ProcessorSurvey
                 : null;
     }
 
-    /// <summary>Applications choose the table's name, so it is known by its columns.</summary>
+    /// <summary>Whether the table is a lease table. Applications choose its name, so it is recognized by its columns.</summary>
     private static bool IsLeaseTable(TableSchema table) =>
         table is { PartitionKey: [{ Name: "processor" }, { Name: "table_id" }], Clustering: [{ Name: "shard" } shard] }
         && shard.Type == NativeType.Int
@@ -128,7 +128,8 @@ public sealed class ProcessorSurvey
             return (0, 0);
         }
 
-        // The head's batch may not be published yet. An earlier one is missing only if it has expired.
+        // Find the batch with the first unprocessed record. The newest batch is taken from the shard's head, because it may not be
+        // published yet. An earlier batch is missing only if it has expired.
         var next = checkpoint.Number + 1;
         var batch = next >= head.First ? head : (await log.RowsFromAsync(next, 1)).Rows.FirstOrDefault();
         var seconds = batch is null || batch.First > next ? rows.Feed.Options.KeepSeconds : rows.NowSeconds - batch.AppendedAt;
@@ -153,7 +154,9 @@ public sealed class ProcessorSurvey
         return null;
     }
 
-    /// <summary>Each instance renews its leases by writing its element of <c>beats</c>.</summary>
+    /// <summary>
+    /// Returns the seconds since each processor instance last renewed its leases, which it does by writing its element of <c>beats</c>.
+    /// </summary>
     private List<long> SecondsSinceRenewals(TableSchema leases, ReadOnlyMemory<byte> statics)
     {
         var (column, ages) = (leases.Column("beats")!.Id, new List<long>());

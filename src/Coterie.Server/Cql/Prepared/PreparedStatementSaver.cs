@@ -38,7 +38,8 @@ internal sealed class PreparedStatementSaver(PreparedStatements statements, Func
             return;
         }
 
-        // Each new client prepares the same statements, which changes nothing.
+        // Store the statements only if their encoding has changed. Each new client prepares the same
+        // statements again, which changes nothing.
         _hasChanges = false;
         var encoded = SavedStatement.Encode(statements.ToSave());
         try

@@ -31,7 +31,9 @@ internal sealed record SavedStatement(PreparedId Id, string? Keyspace, string Te
         return writer.WrittenSpan.ToArray();
     }
 
-    /// <summary>Returns no statements if the bytes are damaged or of another version, since clients can prepare them again.</summary>
+    /// <summary>
+    /// Decodes saved statements. Returns none if the bytes are damaged or of another version, since clients can prepare them again.
+    /// </summary>
     public static List<SavedStatement> Decode(ReadOnlySpan<byte> bytes)
     {
         var statements = new List<SavedStatement>();

@@ -11,7 +11,10 @@ namespace Coterie.Server.Dynamo.Backups;
 /// <summary>Executes the backup operations of DynamoDB's API.</summary>
 internal sealed class BackupRequests(ExecutionServices services, ItemTables tables, IClusterBackups backups, NodeId self)
 {
-    /// <summary>Any key may list, and each list reads from the store. SDKs retry the refusal.</summary>
+    /// <summary>
+    /// The most ListBackups calls that this node runs at once. They are limited because any access key may list, and each call reads from
+    /// the object store. SDKs retry a refused call.
+    /// </summary>
     private const int ListingsMax = 4;
 
     private int _listings;
@@ -67,7 +70,8 @@ internal sealed class BackupRequests(ExecutionServices services, ItemTables tabl
             throw DynamoException.Validation("A SYSTEM backup cannot be deleted: the cluster's schedule removes it");
         }
 
-        // A restore that waits for its turn, or for its node, has not pinned the backup.
+        // Also look in the metadata for restores from this backup. A restore that waits for its turn, or for its node,
+        // has not pinned the backup yet.
         var isAwaited = tables.Catalog.Tables.Any(table => table.Restore?.From == backup.Arn);
         if (isAwaited || !await backups.TryDeleteAsync(backup.Backup.Id, services.Stopping))
         {
@@ -78,7 +82,9 @@ internal sealed class BackupRequests(ExecutionServices services, ItemTables tabl
         return BackupAnswers.Described(backup, scope, isDeleted: true);
     }
 
-    /// <summary>Only creates the table. <see cref="RestoreFiller"/> finds it in the metadata.</summary>
+    /// <summary>
+    /// Starts a restore by creating the empty table. <see cref="RestoreFiller"/> then finds the table in the metadata, and fills it.
+    /// </summary>
     private async Task<DynamoAnswer> RestoreAsync(DynamoRequest request, RestoreTablePlan plan, TableBackup backup, DynamoScope scope)
     {
         await CheckUseAsync(request.Login, Permissions.Select, backup);
@@ -113,7 +119,7 @@ internal sealed class BackupRequests(ExecutionServices services, ItemTables tabl
     {
         await services.Metadata.ConfirmAsync();
 
-        // The resource is a name, so the grants must come from the same metadata.
+        // Take the table and the grants from the same metadata, because grants refer to a table by its name.
         var now = tables.Catalog;
         if (login is not null)
         {

@@ -22,7 +22,8 @@ internal sealed class RestoreFiller(LoopParts parts, IClusterBackups backups) : 
     {
         if (table.Restore!.Node != Parts.Self)
         {
-            // The node has left the cluster. Only one claim succeeds, because each names the version of the definition.
+            // The node that was filling the table has left the cluster, so claim the restore for this node. Only one node's claim succeeds,
+            // because each names the version of the table's definition.
             await Tables.TryChangeAsync(table, (table.Restore with { Node = Parts.Self }).Mark(table.Schema.Id, table.Definition));
             return;
         }

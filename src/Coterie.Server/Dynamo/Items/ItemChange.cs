@@ -8,7 +8,10 @@ namespace Coterie.Server.Dynamo.Items;
 internal sealed class ItemChange(Func<ItemRow, StoredItem?> change)
     : TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously)
 {
-    /// <summary>Each change has its own record in a stream. At this size, the remaining changes wait for the next write.</summary>
+    /// <summary>
+    /// The size of stream records at which a write takes no more changes; the rest wait for the next write. Each change
+    /// adds its own record to the stream.
+    /// </summary>
     private const int RecordBytesEnough = 1024 * 1024;
 
     private DynamoException? _refusal;
@@ -31,6 +34,7 @@ internal sealed class ItemChange(Func<ItemRow, StoredItem?> change)
         return taken;
     }
 
+    /// <summary>Completes this change's task, with an error if the write failed or the change was refused.</summary>
     /// <param name="failure">
     /// The write's error, if any. It replaces the change's own error, which may be due to changes that were never written.
     /// </param>
