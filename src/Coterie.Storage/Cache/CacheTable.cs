@@ -6,8 +6,9 @@ namespace Coterie.Storage.Cache;
 /// A hash table whose entries live in native-memory segments. When all segments are full, the oldest is evicted and reused.
 /// </summary>
 /// <remarks>
-/// It is not thread-safe. A position is valid until the next allocation. The slots hold the hashes and are probed linearly, so a lookup
-/// touches no entry but the one that it finds. Every write looks up its key, and each other entry would cost it a fetch from memory.
+/// It is not thread-safe. A position is valid until the next allocation. The slots hold the hashes and are probed linearly,
+/// so a lookup reads only the entry that it finds. That matters because every write looks up its key, and reading any other
+/// entry would cost a CPU cache miss.
 /// </remarks>
 internal sealed class CacheTable
 {
@@ -15,7 +16,7 @@ internal sealed class CacheTable
     public const int SegmentBytesMax = Limits.RowBytesMax + (1024 * 1024);
     public const int SegmentsMin = 8;
 
-    /// <summary>Most keys are within so many slots of their first one.</summary>
+    /// <summary>The number of slots that a prefetch examines. Most keys are within this many slots of their home slot.</summary>
     private const int PrefetchedSlots = 3;
 
     private readonly CacheSegment?[] _segments;
@@ -98,7 +99,7 @@ internal sealed class CacheTable
             gap = After(gap);
         }
 
-        // A lookup ends at a free slot, so each later slot whose probe passes the gap moves into it.
+        // Close the gap, because a lookup stops at a free slot: move each later slot into it whose probe sequence passes through the gap.
         var mask = _slots.Length - 1;
         for (var i = After(gap); !_slots[i].IsFree; i = After(i))
         {

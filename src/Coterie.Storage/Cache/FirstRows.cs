@@ -5,7 +5,10 @@ using Coterie.Model.Pooling;
 namespace Coterie.Storage.Cache;
 
 /// <summary>Reads and edits the cached start of a scan: the first stored rows of one partition, in one direction, without a gap.</summary>
-/// <remarks>Layout: a head, the partition's key prefix, then each row's entry key and value. Each of those follows its length.</remarks>
+/// <remarks>
+/// Layout: a header, the partition's key prefix, then each row's entry key and value. The prefix, each key and each
+/// value are preceded by their length.
+/// </remarks>
 public ref struct FirstRows
 {
     /// <summary>The most bytes that are cached for one partition.</summary>
@@ -99,7 +102,7 @@ public ref struct FirstRows
 
         if (!hasRow && !IsComplete)
         {
-            // Rows that are not cached may lie before the written one.
+            // The written row is beyond the cached rows. Do not add it, because rows that are not cached may lie before it.
             return;
         }
 

@@ -6,7 +6,9 @@ namespace Coterie.Storage.Delays;
 /// <summary>Measures disk operations that run one after another.</summary>
 public sealed class DelayMeter(TimeProvider time)
 {
-    /// <summary>The time that an operation may take for its size, so that a busy disk does not look slow.</summary>
+    /// <summary>
+    /// The time per megabyte that is subtracted from an operation's duration, so that large writes do not make a disk look slow.
+    /// </summary>
     private static readonly TimeSpan PerMegabyte = TimeSpan.FromMilliseconds(50);
 
     private readonly TrackedLock _lock = new();

@@ -39,7 +39,7 @@ internal sealed class MemoryReader(MemoryDisk disk, Action throwIfClosed, Memory
     public IStorageCursor ScanCached(StorageArea area, ReadOnlySpan<byte> lower, ReadOnlySpan<byte> upper, bool reverse) =>
         disk.IsCold is { } isCold ? new ColdCursor(Scan(area, lower, upper, reverse), isCold) : Scan(area, lower, upper, reverse);
 
-    // Versions are immutable, so there is nothing to release.
+    // A snapshot only refers to immutable versions of the maps, so there is nothing to release.
     public void Dispose()
     {
     }

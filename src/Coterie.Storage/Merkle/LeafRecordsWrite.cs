@@ -2,7 +2,10 @@ using Coterie.Storage.Writer;
 
 namespace Coterie.Storage.Merkle;
 
-/// <summary>A write of leaf records only. It is decided last in its batch, when no other write can change the leaves any more.</summary>
+/// <summary>
+/// A write that changes only the stored records of Merkle leaves. Its contents are decided last in its batch, when no other write
+/// can change the leaves any more.
+/// </summary>
 public abstract class LeafRecordsWrite(MerkleLeaves leaves, int records) : AwaitedWrite
 {
     private const int RecordBytes = 128;
@@ -16,7 +19,7 @@ public abstract class LeafRecordsWrite(MerkleLeaves leaves, int records) : Await
     /// <summary>Adds the records. Runs on the writer loop, under the leaves' lock.</summary>
     internal abstract void Decide(StorageBatch batch);
 
-    /// <summary>Runs like <see cref="Decide"/>, once the batch is durable.</summary>
+    /// <summary>Called once the batch is durable. Like <see cref="Decide"/>, it runs on the writer loop, under the leaves' lock.</summary>
     internal virtual void OnDurable()
     {
     }

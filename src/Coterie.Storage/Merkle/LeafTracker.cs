@@ -4,18 +4,19 @@ using Coterie.Model.Threading;
 namespace Coterie.Storage.Merkle;
 
 /// <summary>
-/// Lets the hashes of Merkle leaves follow writes by difference. The writer loop logs the written keys. One background reader takes the
-/// log, reads each key in its two snapshots, and adds the difference to the leaf. See docs/decisions/0004-trees.md.
+/// Keeps the hashes of Merkle leaves up to date incrementally, without reading whole leaves. The writer loop logs the written keys. One
+/// background reader takes the log, reads each key in the snapshots from before and after the writes, and adds the difference of the hashes
+/// to the leaf. See docs/decisions/0004-trees.md.
 /// </summary>
 /// <remarks>
-/// Invariant: a tracked leaf's hash has each logged key as of <see cref="WrittenKeys.Before"/> of the oldest log in which it is still to
-/// be applied, and all other keys as they are now. A leaf becomes <see cref="LeafState.Unknown"/> when a change cannot be logged. Public
-/// methods take the leaves' lock; internal ones are called under it.
+/// Invariant: for a key that is in a log and not applied yet, a tracked leaf's hash includes the row as it is in
+/// <see cref="WrittenKeys.Before"/> of the oldest such log. For all other keys, it includes the current row. A leaf becomes
+/// <see cref="LeafState.Unknown"/> when a change cannot be logged. Public methods take the leaves' lock; internal ones are called under it.
 /// </remarks>
 [SuppressMessage("Design", "CA1001", Justification = "Only a started tracker has a log, and Stop disposes it.")]
 public sealed class LeafTracker
 {
-    /// <summary>Reading a written row counts as one more write towards a leaf's heat for each this many bytes.</summary>
+    /// <summary>The number of bytes read that count as one extra write in a leaf's heat, because large rows cost more to track.</summary>
     private const int BytesPerWrite = 64 * 1024;
 
     private readonly IStorageEngine _engine;
@@ -98,7 +99,9 @@ public sealed class LeafTracker
         }
     }
 
-    /// <summary>Adds the difference of one logged key to its leaf. A leaf that it empties is rehashed, which removes it.</summary>
+    /// <summary>
+    /// Adds the difference for one logged key to its leaf. A leaf that becomes empty is queued for a rehash, which removes it.
+    /// </summary>
     /// <param name="bytes">The size of the rows that were read.</param>
     public void Apply(Leaf leaf, in LeafSum difference, int bytes)
     {
@@ -163,7 +166,9 @@ public sealed class LeafTracker
 
     internal void BeginBatch(long batch) => (_batch, _bytesBefore) = (batch, _log?.Bytes ?? 0);
 
-    /// <summary>Logs a write before the leaf is marked. Returns false if the leaf's hash cannot follow it.</summary>
+    /// <summary>
+    /// Logs a written key, before its leaf is marked as dirty. Returns false if the leaf's hash cannot be updated from the log.
+    /// </summary>
     internal bool TryLog(Leaf leaf, ReadOnlySpan<byte> key)
     {
         leaf.Heat = leaf.Heat.With(1, leaf.Count, _unknown.Period);
@@ -174,7 +179,8 @@ public sealed class LeafTracker
 
         if (leaf.IsClean)
         {
-            // A sweep changes a clean leaf's hash without logging its keys. A snapshot from before it still has the swept rows.
+            // Do not track a clean leaf that has changed since the log's first snapshot, or is changing now. A sweep changes a clean leaf's
+            // hash without logging its keys, and a snapshot from before the sweep still has the swept rows.
             if (leaf.IsUpdating || leaf.LastBatch >= _log.FirstBatch)
             {
                 return false;

@@ -11,6 +11,9 @@ public sealed record MerkleLeavesOptions
     /// <summary>The size of the log of written keys. While it is full, a written leaf must be read whole.</summary>
     public int LoggedBytesMax { get; init; } = 3 * 1024 * 1024;
 
-    /// <summary>The number of leaves of all tables above which leaves grow instead. A leaf takes about 200 bytes and its key.</summary>
+    /// <summary>
+    /// The limit on the number of leaves of all tables. Above it, leaves become larger instead of more numerous. A leaf takes about 200
+    /// bytes of memory, plus its key.
+    /// </summary>
     public int LeavesMax { get; init; } = 128 * 1024;
 }

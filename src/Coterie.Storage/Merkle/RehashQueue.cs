@@ -6,7 +6,10 @@ internal sealed class RehashQueue(SortedDictionary<uint, LeafIndex> tables)
     /// <summary>The maximum number of leaves examined per search, because the writer loop waits meanwhile.</summary>
     private const int LookedAtMax = 4_096;
 
-    /// <summary>Even a hot leaf is split after this many writes for each entry of an average leaf.</summary>
+    /// <summary>
+    /// A leaf counts as oversize after this many times as many writes as an average leaf has entries. It is then
+    /// read and split even if it is hot.
+    /// </summary>
     private const int OversizeFactor = 8;
 
     private readonly Queue<Leaf> _leaves = [];

@@ -7,7 +7,7 @@ namespace Coterie.Storage.Merkle;
 /// <summary>A log of the keys that were written to tracked Merkle leaves between two snapshots of the store. Not thread-safe.</summary>
 public sealed class WrittenKeys : IDisposable
 {
-    // Each key follows its length.
+    // The logged keys, each preceded by its length.
     private readonly PooledBuffer _keys = new();
     private IEngineSnapshot? _before;
     private IEngineSnapshot? _after;

@@ -4,14 +4,17 @@ using static Coterie.Storage.Rocks.RocksNative;
 
 namespace Coterie.Storage.Rocks;
 
-/// <summary>Adds rows to <see cref="StorageArea.Data"/> as whole table files, past the log and the memtable.</summary>
+/// <summary>Adds rows to <see cref="StorageArea.Data"/> as whole table files, bypassing the write-ahead log and the memtable.</summary>
 /// <remarks>See docs/decisions/0037-moving-rows.md. <see cref="RocksWriter"/> calls it on the commit thread.</remarks>
 internal sealed unsafe class RocksIngestion(nint db, nint family, nint familyOptions, RocksOptions store)
 {
     /// <summary>The file that is being written, in the store's directory.</summary>
     public const string FileName = "coterie.ingest";
 
-    /// <summary>A file that overlaps stored rows may go to level 0. None is added to so many there, or writes would stall.</summary>
+    /// <summary>
+    /// The number of files in level 0 from which batches are no longer ingested. A file that overlaps stored rows may go to level 0, and
+    /// too many files there would stall writes.
+    /// </summary>
     public const int Level0FilesMax = RocksSettings.Level0FilesMax / 4;
 
     private readonly string _path = Path.Combine(store.Path, FileName);
@@ -26,7 +29,7 @@ internal sealed unsafe class RocksIngestion(nint db, nint family, nint familyOpt
         {
             File.Delete(_path);
 
-            // Wine keeps a deleted name while the store has the file open under another.
+            // Check that the name is gone. Wine keeps a deleted name while the store has the same file open under another name.
             return !File.Exists(_path);
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
@@ -35,10 +38,13 @@ internal sealed unsafe class RocksIngestion(nint db, nint family, nint familyOpt
         }
     }
 
-    /// <summary>Writes the batch's rows to the file. Returns false if the batch must take the log. The store does not change.</summary>
+    /// <summary>
+    /// Writes the batch's rows to the file, without changing the store. Returns false if the batch must be written the ordinary
+    /// way, through the write-ahead log.
+    /// </summary>
     public bool TryPrepare(StorageBatch batch)
     {
-        // An old file may be a second name of a table file, so it must not be overwritten.
+        // Delete any old file first. It may be a hard link to one of the store's table files, so it must not be overwritten.
         if (batch.Bytes < store.IngestedBytes / 4 * 3 || !IsSortedCopy(batch) || Level0Files() >= Level0FilesMax || !TryClear())
         {
             return false;
@@ -81,7 +87,10 @@ internal sealed unsafe class RocksIngestion(nint db, nint family, nint familyOpt
         return TakeError(error);
     }
 
-    /// <summary>Whether the batch has settled rows in key order, and besides them only what is harmless if a crash loses them.</summary>
+    /// <summary>
+    /// Whether the batch consists of settled rows in key order, and otherwise only of Merkle records and index entries. Those are written
+    /// before the rows, and are harmless if a crash then loses the rows.
+    /// </summary>
     private static bool IsSortedCopy(StorageBatch batch)
     {
         scoped ReadOnlySpan<byte> last = [];

@@ -18,11 +18,14 @@ internal static class RocksLibrary
         return library;
     });
 
-    /// <summary>Call before the first native function.</summary>
+    /// <summary>Loads the library unless it is loaded already. Call this before the first native function.</summary>
     /// <exception cref="StorageFailedException">There is no library for this system.</exception>
     public static void EnsureLoaded() => _ = Loaded.Value;
 
-    /// <summary>The package has the musl build beside the glibc build. Alpine's own .NET reports, say, alpine.3.22-x64.</summary>
+    /// <summary>
+    /// Returns the library's name for a .NET runtime identifier. The package has a musl build beside the glibc build. Alpine needs the musl
+    /// build, but its own .NET reports an identifier such as alpine.3.22-x64.
+    /// </summary>
     internal static string NameFor(string runtime) => runtime.Split('-', '.') switch
     {
         ["win", "arm64"] => throw new StorageFailedException(

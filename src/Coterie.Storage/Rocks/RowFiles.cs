@@ -10,7 +10,9 @@ public static unsafe partial class RowFiles
     private const long CacheBytes = 1024 * 1024;
     private const int OpenFiles = 32;
 
-    /// <summary>Blocks the calling thread.</summary>
+    /// <summary>
+    /// Opens the store read-only, and returns the table files with its rows and their key ranges. Blocks the calling thread.
+    /// </summary>
     /// <exception cref="StorageCorruptException">The store is damaged.</exception>
     /// <exception cref="StorageFailedException">The store cannot be read.</exception>
     public static IReadOnlyList<RowFileBounds> Of(string path, RowMergeFunction merge, ILogger logger)

@@ -4,10 +4,13 @@ using static Coterie.Storage.Rocks.RocksNativeOptions;
 
 namespace Coterie.Storage.Rocks;
 
-/// <summary>Finds the table file behind an error that names none. RocksDB blames the manifest if a file's properties are damaged.</summary>
+/// <summary>
+/// Finds the damaged table file when RocksDB's error does not name one. If a file's properties are damaged,
+/// RocksDB reports the manifest instead.
+/// </summary>
 /// <remarks>
-/// The C API can open a single table file only by ingesting it. An empty database refuses every file of a store, without changing it, and
-/// refuses the damaged one with the same error as the store.
+/// It tries to ingest each file into an empty database, which is the C API's only way to open a single table file. That database refuses
+/// every file of a store without changing it, and refuses the damaged file with the same error that the store gave.
 /// </remarks>
 internal static unsafe class TableFileSearch
 {
