@@ -45,7 +45,7 @@ internal static class NodeTable
         }
     }
 
-    private static IEnumerable<Column> Columns(IReadOnlyList<NodeView> views, IReadOnlyDictionary<string, string> machines)
+    private static IEnumerable<Column> Columns(IReadOnlyList<NodeView> views, Dictionary<string, string> machines)
     {
         if (machines.Count > 0)
         {
