@@ -15,17 +15,21 @@ internal static class AntiEntropyCase
     private const int Withheld = 10;
     private const int LoadedRows = 100_000;
 
-    // These two are counts, which have measured 2.00 and 2,502 at both sizes.
+    // Bounds on the rows that a node reads for each write, and on the bytes that a repair sends just after a load. Both are counts
+    // and not times. They measured 2.00 and 2,502 at both table sizes.
     private const int RowsPerWriteBound = 4;
     private const int BytesSentBound = 8_000;
 
-    /// <summary>Measured: 19 s with 2 million rows, and 47 s with 20 million.</summary>
+    /// <summary>The bound on the duration of a repair under writes. Measured: 19 s with 2 million rows, and 47 s with 20 million.</summary>
     private const int RepairSecondsBound = 120;
 
-    /// <summary>One leaf for each write of three seconds. Writes hit large leaves more often, so such a leaf has 512 rows.</summary>
+    /// <summary>
+    /// An estimate of the rows that a node must hash again after a crash: one Merkle leaf for each write of the last three seconds.
+    /// Writes hit large leaves more often than small ones, so each leaf is counted as 512 rows.
+    /// </summary>
     private const double RowsOfRecentLeaves = 3 * Rate * 512;
 
-    /// <summary>A little more than the interval of background comparisons.</summary>
+    /// <summary>How long the scattered writes run: a little longer than the interval of background comparisons.</summary>
     private static readonly TimeSpan Round = TimeSpan.FromSeconds(65);
 
     private static readonly string[] OnRequestOnly = ["--Hints:Window=0s", "--Repair:Enabled=false"];
@@ -108,7 +112,8 @@ internal static class AntiEntropyCase
         await cluster.SettleAsync();
         var read = await cluster.MetricAsync(RowsRead, node: 2);
 
-        // Writes at random share leaves, so the bound stays below the table's size. Measured: 0.8 of 2 million rows, and 1.6 of 20 million.
+        // Some random writes hit the same leaf, so the bound stays below the table's size. Measured: 0.8 million rows read
+        // of 2 million, and 1.6 million of 20 million.
         var bound = rows * (1 - Math.Exp(-RowsOfRecentLeaves / rows));
         Verdict.AtMost($"rows read after kill -9 under {Rate} writes a second", read, bound);
     }

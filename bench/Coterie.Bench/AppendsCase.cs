@@ -15,7 +15,10 @@ internal static class AppendsCase
     private const int Rounds = 7;
     private const int WritesOfStream = 150;
 
-    /// <summary>An append that read its stream would cost many times as much.</summary>
+    /// <summary>
+    /// The bound on an append's CPU time, as a multiple of the UPDATE's. An append that read its whole stream
+    /// would cost many times as much.
+    /// </summary>
     private const double RatioBound = 2.5;
     private const double RatioAim = 1.5;
 

@@ -20,10 +20,13 @@ internal static class CompressionCase
     private const int SmallPageBytes = 512 * 1024;
     private const int TimeToLiveSeconds = 86_400;
 
-    /// <summary>Holds the indexes and filters, but few rows. The files are in the page cache, so no disk time hides a difference.</summary>
+    /// <summary>
+    /// The size of a block cache that holds the indexes and filters, but few rows. The files are in the page cache, so disk time
+    /// cannot hide a difference between the compressions.
+    /// </summary>
     private const long SmallCacheBytes = 8L * 1024 * 1024;
 
-    /// <summary>The Zstandard levels to compare with the first entry, which is LZ4. The second is the one that nodes use.</summary>
+    /// <summary>The compressions to compare: LZ4 (null), and Zstandard at the level that nodes use.</summary>
     private static readonly int?[] Levels = [null, new RocksOptions { Path = "" }.ZstandardLevel];
 
     private static readonly KeyRange Table = KeyRange.Of(BenchStore.Table);
@@ -67,12 +70,12 @@ internal static class CompressionCase
             await BenchStore.CompactedAsync();
         });
 
-        // Only some rounds have a compaction, so a median would leave them out.
+        // Report the mean. Only some rounds have a compaction, so a median would leave compactions out.
         Print("a write with compactions: µs", turns.Select(cpu => cpu.Average() / (bursts * EventBurst.Devices)));
     }
 
     /// <summary>Copies the source's rows in key order, as a join or a restore does.</summary>
-    /// <param name="ingests">Whether the pages are large enough to become files. Small ones take the log.</param>
+    /// <param name="ingests">Whether the pages are large enough to be ingested as files. Smaller ones are written through the log.</param>
     private static async Task CopyAsync(IStorageEngine source, BenchStore[] stores, int rows, bool ingests)
     {
         List<StorageBatch> pages = [];
@@ -145,7 +148,7 @@ internal static class CompressionCase
         }
     }
 
-    /// <summary>Steps through at most so many rows, and closes the cursor. Returns whether there was one.</summary>
+    /// <summary>Reads up to the given number of rows, and closes the cursor. Returns whether it found any row.</summary>
     private static bool Read(IStorageCursor cursor, int rowsMax)
     {
         using (cursor)

@@ -10,12 +10,16 @@ using Coterie.Replica.Merkle;
 namespace Coterie.Bench;
 
 /// <summary>
-/// Measures the table files of one store under an event log, with a clock that runs as fast as the store can follow. The store is swept at
-/// each early cut. Its files are measured just before and after each sweep, and compared with their size when the first row expired.
+/// Measures the size of one store's table files under an event log, with a clock that runs as fast as the store can follow. The
+/// store is swept whenever the horizon of early sweeps advances. Its files are measured just before and after each sweep, and
+/// compared with their size when the first row expired.
 /// </summary>
 internal static class ExpiryCase
 {
-    /// <summary>Measured: 1.11. It is 1.8 if swept files are left to RocksDB's own compactions.</summary>
+    /// <summary>
+    /// The bound on the size of the table files, as a multiple of the live data. Measured: 1.11, or 1.8 if swept files are left to
+    /// RocksDB's own compactions.
+    /// </summary>
     private const double RatioBound = 1.5;
 
     /// <summary>The documented limit on the size of a table with <c>max_ttl</c>, as a multiple of its live data.</summary>
@@ -24,7 +28,10 @@ internal static class ExpiryCase
     private const int TimeToLiveSeconds = 86_400;
 
     /// <param name="isText">Whether the values compress.</param>
-    /// <param name="isReplicaAway">Whether only time moves the horizon. Sweeps then begin to remove rows a TTL later.</param>
+    /// <param name="isReplicaAway">
+    /// Whether to act as if a replica were down, so that only the passing of time advances the horizon. Sweeps then begin to
+    /// remove rows one TTL later.
+    /// </param>
     public static async Task RunAsync(int liveRows, bool isText, bool isReplicaAway)
     {
         var options = new TableOptions
@@ -86,7 +93,10 @@ internal static class ExpiryCase
         }
     }
 
-    /// <summary>Waits until no compaction changes the files. At the real pace, compactions would have hours for that.</summary>
+    /// <summary>
+    /// Waits until compactions have stopped changing the table files, and returns their size. With a real clock, compactions
+    /// would have hours to finish.
+    /// </summary>
     private static async Task<long> SettledBytesAsync(string directory)
     {
         // On a busy machine, a running compaction can leave the size unchanged for a moment.

@@ -113,7 +113,8 @@ internal static class LargeTable
         return key.WrittenSpan;
     }
 
-    /// <param name="source">The store whose leaves are copied; null to leave none.</param>
+    /// <summary>Replaces the target's Merkle leaves with those of the source.</summary>
+    /// <param name="source">The store whose leaves are copied; null to only delete the target's.</param>
     private static async Task ReplaceLeavesAsync(RocksEngine target, RocksEngine? source)
     {
         var batch = new StorageBatch();

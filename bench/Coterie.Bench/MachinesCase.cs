@@ -14,7 +14,10 @@ internal static class MachinesCase
     private const int Rounds = 5;
     private const int InFlightPerNode = 256;
 
-    /// <summary>With six nodes, each has a sixth of the writes, in smaller batches.</summary>
+    /// <summary>
+    /// The aim for the busiest thread's CPU time, as a share of that with one node on a machine. With six nodes, each has a sixth
+    /// of the writes, but commits them in smaller batches.
+    /// </summary>
     private const double BusiestAim = 0.25;
 
     /// <summary>The threads of a node that cannot share their work, by the names that the kernel shows.</summary>
@@ -37,7 +40,10 @@ internal static class MachinesCase
             Console.WriteLine(FormattableString.Invariant($"  {before,7:F2} {after,7:F2}  x {after / before:F2}  {what}"));
     }
 
-    /// <summary>Returns the medians of the rounds. Each node gets one core, and so has one network thread.</summary>
+    /// <summary>
+    /// Measures the CPU time for a write, in the busiest thread of each kind and in total, as medians of the rounds. Each node is
+    /// configured for one core, and so has one network thread.
+    /// </summary>
     private static async Task<(double[] Busiest, double Total)> MeasureAsync(int nodesPerMachine)
     {
         await using var cluster = await BenchCluster.StartMachinesAsync(

@@ -32,7 +32,10 @@ internal static class RegionsCase
         }
     }
 
-    /// <param name="catchUp">Returns the time that it took, from the moment when the regions were connected again.</param>
+    /// <summary>Compares the rates at which a region catches up with and without a delay on the link.</summary>
+    /// <param name="catchUp">
+    /// Brings the region up to date. Returns the time taken, counted from the reconnection of the regions.
+    /// </param>
     private static async Task CompareAsync(string what, TwoRegions regions, int rows, Func<Task<TimeSpan>> catchUp)
     {
         await using var client = await Client.ConnectAsync(regions.East[0].Cql);

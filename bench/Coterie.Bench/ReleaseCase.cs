@@ -18,20 +18,24 @@ internal static class ReleaseCase
     private const int Carts = 50_000;
 
     /// <summary>
-    /// Equal builds have measured 1.00 to 1.02 without the read pool. That pool hashes Merkle leaves for repairs, which follow the clock.
+    /// The bound on this build's CPU time as a multiple of the baseline's, without the read pool. Equal builds have measured 1.00
+    /// to 1.02. The pool is left out because it hashes Merkle leaves for repairs, which run on a timer.
     /// </summary>
     private const double RatioMax = 1.06;
 
-    /// <summary>The bound with the read pool, which has moved the ratio of equal builds by an eighth.</summary>
+    /// <summary>The same bound with the read pool included. The pool has changed the ratio of equal builds by an eighth.</summary>
     private const double WholeRatioMax = 1.2;
 
     private const string ReadPool = "storage read";
     private const string Compiler = ".NET Tiered";
 
-    /// <summary>A node counts as warm once the compiler takes less than this share of its time.</summary>
+    /// <summary>A node counts as warm once the JIT compiler takes less than this share of its time.</summary>
     private const double CompilingShareMax = 0.05;
 
-    /// <summary>Code that runs once for each batch becomes hot only after this many rounds, and the compiler is idle until then.</summary>
+    /// <summary>
+    /// The least number of warm-up rounds. Code that runs once for each batch becomes hot only after this many, and the idle JIT
+    /// compiler would make a node seem warm before that.
+    /// </summary>
     private const int WarmUpRoundsMin = 10;
     private const int WarmUpRoundsMax = 30;
 
@@ -85,7 +89,8 @@ internal static class ReleaseCase
         }
     }
 
-    // A cluster's work during the other's turn counts too, since it was caused by its own requests.
+    // Sends requests to the two clusters in turns, and returns the cost for each. A cluster's work during the other's turn counts
+    // too, since its own requests caused it.
     private static Cost[] Round(Side[] sides, string kind)
     {
         var before = Array.ConvertAll(sides, static side => side.Cluster.Threads());

@@ -6,16 +6,20 @@ using Coterie.Tools.LoadGenerator;
 
 namespace Coterie.Bench;
 
-/// <summary>Checks that a node's memory, start and metrics cost no more with ten times the rows, and counts a key's disk reads.</summary>
+/// <summary>
+/// Checks that a node's memory, start-up time and time to serve metrics do not grow with ten times the rows. Also counts the disk
+/// reads that one key needs.
+/// </summary>
 internal static class ScaleCase
 {
-    // One run gave 1.14 for memory, 1.06 for the start and 0.92 for the metrics. Memory varies with the moment of the last collection, and
-    // times vary more. A cost in proportion to the rows gives up to 10.
+    // The aim and the bounds for the ratio of the large table's cost to the small one's. One run gave 1.14 for memory, 1.06 for the
+    // start and 0.92 for the metrics. Memory varies with the moment of the last garbage collection, and times vary more. A cost in
+    // proportion to the rows gives up to 10.
     private const double GrowthAim = 1.2;
     private const double MemoryGrowthBound = 1.5;
     private const double TimeGrowthBound = 2;
 
-    /// <summary>A count, which has measured 1.7.</summary>
+    /// <summary>The bound on the file reads for one key after a start. This is a count and not a time. Measured: 1.7.</summary>
     private const double FileReadsBound = 3;
     private const int Starts = 3;
     private const int Scrapes = 201;
@@ -68,7 +72,10 @@ internal static class ScaleCase
         return watch.Elapsed.TotalMilliseconds;
     }
 
-    /// <summary>Counts the system calls of one replica's read threads, so the operating system's cache hides none.</summary>
+    /// <summary>
+    /// Returns the mean number of file reads for one key on one replica. It counts the system calls of the read threads, so the
+    /// operating system's cache hides none.
+    /// </summary>
     private static async Task<double> FileReadsAsync(BenchCluster cluster, int rows)
     {
         await using var client = await cluster.ConnectAsync(0);

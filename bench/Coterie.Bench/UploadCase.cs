@@ -5,18 +5,29 @@ using Coterie.Tools.LoadGenerator;
 
 namespace Coterie.Bench;
 
-/// <summary>Compares clients' p99 and the nodes' memory while three nodes upload all their data to a bucket with those before.</summary>
-/// <remarks>tests/Backups/seaweed.py provides the bucket. The nodes inherit the environment, so it can also set their rate.</remarks>
+/// <summary>
+/// Measures the clients' p99 latency and the nodes' memory while three nodes upload all their data to a bucket, and compares both
+/// with their values before the upload.
+/// </summary>
+/// <remarks>
+/// tests/Backups/seaweed.py provides the bucket. The nodes inherit the environment, so a variable can set their upload rate.
+/// </remarks>
 internal static class UploadCase
 {
     private const int Rate = 2_000;
     private const int Rounds = 3;
 
-    /// <summary>Measured: 1.6 at 2 MiB a second, and 2.5 with both cores saturated. A p99 of 15 seconds is a noisy figure.</summary>
+    /// <summary>
+    /// The bound on the p99 latency during an upload, as a multiple of the usual one. Measured: 1.6 at 2 MiB a second, and 2.5 with
+    /// both cores saturated. A p99 that is taken over only 15 seconds is noisy.
+    /// </summary>
     private const double SlowdownBound = 4;
     private const double SlowdownAim = 2;
 
-    /// <summary>Measured: up to 53 MiB. It is a difference of two peaks, each of which depends on the moment of a collection.</summary>
+    /// <summary>
+    /// The bound on the growth of a node's peak memory during an upload. Measured: up to 53 MiB. The figure is the difference of
+    /// two peaks, each of which depends on the moment of a garbage collection.
+    /// </summary>
     private const int GrowthMebibytesBound = 96;
     private const int GrowthMebibytesAim = 64;
 
