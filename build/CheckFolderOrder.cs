@@ -6,10 +6,14 @@ using System.Linq;
 using System.Text.RegularExpressions;
 using Microsoft.Build.Framework;
 
-/// <summary>Fails if a file names a type or an extension member from a folder that comes after its own.</summary>
+/// <summary>
+/// Fails the build if a file uses a type or an extension member from a folder that comes after the file's own
+/// folder in <see cref="Order"/>.
+/// </summary>
 /// <remarks>
-/// It reads the text, which takes a fraction of the time that binding it would. A name counts if its namespace is imported, encloses the
-/// file, or qualifies the name. So a member or a string that is spelled like such a type counts too.
+/// The task searches the source text, which takes a fraction of the time of a semantic analysis. A name counts as a
+/// use if its namespace is imported, encloses the file, or qualifies the name. So a member or a string that is
+/// spelled like such a type counts too.
 /// </remarks>
 public sealed class CheckFolderOrder : Microsoft.Build.Utilities.Task
 {
@@ -126,7 +130,7 @@ public sealed class CheckFolderOrder : Microsoft.Build.Utilities.Task
 
         public string Code { get; }
 
-        /// <summary>The file's namespace. A released one may differ from the folder.</summary>
+        /// <summary>The file's namespace. It may differ from the folder, because released namespaces are kept.</summary>
         public string Space { get; }
 
         public List<Match> Usings { get; }
