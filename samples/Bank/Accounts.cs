@@ -20,7 +20,9 @@ internal sealed partial class BankJson : JsonSerializerContext;
 /// <param name="Version">The payment's version in its account; null if it was refused.</param>
 public sealed record Receipt(long? Version);
 
-/// <summary>Each account is a stream. A payment has an id from its caller, so that a repeated one counts once.</summary>
+/// <summary>
+/// Stores each account as a stream of events. The caller gives each payment an id, so that a repeated payment counts once.
+/// </summary>
 public sealed class Accounts(EventStore<AccountEvent> events)
 {
     /// <returns>The payment's version.</returns>
@@ -35,7 +37,8 @@ public sealed class Accounts(EventStore<AccountEvent> events)
         {
             await foreach (var stored in events.ReadAsync(account, version + 1, cancellation))
             {
-                // A repeat must not be refused because its first attempt has lowered the balance.
+                // Check whether this payment is already stored. A retry could otherwise be refused
+                // because the first attempt has lowered the balance.
                 if (stored.AppendId == id)
                 {
                     return stored.Version;

@@ -18,7 +18,10 @@ public sealed class Balances(CoterieClient db) : IEventHandler<AccountEvent>
 
     public Task ResetAsync(CancellationToken cancellationToken) => db.ExecuteAsync($"TRUNCATE balances", cancellationToken);
 
-    /// <summary>An event may come twice, so it counts only if it follows the row's version.</summary>
+    /// <summary>
+    /// Applies an event to its account's balance. An event may be delivered twice, so it counts only if it
+    /// follows the version in the row.
+    /// </summary>
     public async Task HandleAsync(StoredEvent<AccountEvent> stored, CancellationToken cancellationToken)
     {
         var row = await db.QueryFirstOrDefaultAsync<AccountBalance>(
