@@ -8,8 +8,10 @@ using Coterie.Host.Start;
 
 namespace Coterie.Cli.Status;
 
-/// <summary><c>coterie status --can-stop</c>: whether some nodes, a machine, a rack or a data centre can be stopped now.</summary>
-/// <param name="machine">Extends each named node to its machine.</param>
+/// <summary>
+/// Implements <c>coterie status --can-stop</c>, which checks whether some nodes, a machine, a rack or a data centre can be stopped now.
+/// </summary>
+/// <param name="machine">The option that makes each named node stand for all nodes of its machine.</param>
 internal sealed class CanStopOptions(Option<bool> machine)
 {
     private readonly Option<string[]> _nodes = new("--can-stop")
@@ -53,8 +55,9 @@ internal sealed class CanStopOptions(Option<bool> machine)
     public bool IsAboutContact(CommandResult result) => result.GetResult(_nodes) is { } nodes && result.GetResult(_datacenter) is null
         && (nodes.Tokens.Count == 0 || result.GetResult(_rack) is not null);
 
+    /// <summary>Checks whether the nodes that the options name can be stopped now, and prints the answer.</summary>
     /// <param name="contact">The contact node's id.</param>
-    /// <param name="tryConnections">Has a node open new connections to its peers. Returns null if it does not answer.</param>
+    /// <param name="tryConnections">Asks a node to open new connections to its peers. Returns null if the node does not answer.</param>
     /// <returns>The exit code.</returns>
     public async Task<int> AnswerAsync(
         ParseResult result, ClusterSurvey survey, string contact, Func<PeerReport, Task<NewConnectionsReport?>> tryConnections, bool json)
@@ -85,7 +88,8 @@ internal sealed class CanStopOptions(Option<bool> machine)
             chosen.AddRange(placed);
         }
 
-        // Without names, the question comes before a stop of the service, which runs all nodes of the machine.
+        // If no node is named, check the contact node's whole machine. The user is then about to stop the service, which runs
+        // all nodes of that machine.
         var stopped = (chosen.Count > 0 ? chosen : Machines.Of(peers, own).Prepend(own)).DistinctBy(static peer => peer.Id).ToList();
         return Print(stopped, await ReasonsAsync(survey, stopped, tryConnections), json);
     }

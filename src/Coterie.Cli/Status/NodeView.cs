@@ -26,7 +26,8 @@ internal sealed record NodeView(PeerReport Node, StatusReport? Report)
             return views;
         }
 
-        // The reports are from before the wait for a silent node. Its peers may have detected its failure meanwhile.
+        // Fetch the reports again, because they date from before the wait for a node that did not respond. Its peers may have
+        // detected its failure meanwhile.
         return await Task.WhenAll(
             views.Select(async view => view.Report is null ? view : view with { Report = await fetch(view.Node) ?? view.Report }));
     }

@@ -25,7 +25,10 @@ internal static class StatusText
         Print(FindingLines.Of(survey.Findings()).DefaultIfEmpty("No problems found"));
     }
 
-    /// <summary>Counts the nodes that clients can use. One without a majority is not ready, but serves lower consistency levels.</summary>
+    /// <summary>
+    /// Describes how many nodes clients can use. Nodes that cannot reach a majority are counted separately: they are not ready, but
+    /// they serve lower consistency levels.
+    /// </summary>
     internal static string CountNodes(IReadOnlyList<NodeView> views)
     {
         var ready = views.Count(static view => view.Report is { Ready: true, IsRecovering: false, FloorsAhead: 0 });
