@@ -19,7 +19,8 @@ internal sealed class ClusterSurvey
         var own = reports.Where(report => report.ClusterId == Newest!.ClusterId).DistinctBy(static report => report.Node)
             .ToDictionary(static report => report.Node, StringComparer.Ordinal);
 
-        // Nodes disagree during a partition. The largest side is the one that clients can still use.
+        // Take liveness from the node that sees the most members up. Nodes disagree during a network partition, and the largest
+        // side is the one that clients can still use.
         var widest = own.Values.MaxBy(static report => (report.Nodes.Count(static peer => peer.Up), report.Serving != false, report.Epoch));
         var seen = (widest?.Nodes ?? []).ToDictionary(static peer => peer.Id, StringComparer.Ordinal);
         var refusing = own.Values.SelectMany(static report => report.ConnectFailures ?? [])
@@ -41,7 +42,7 @@ internal sealed class ClusterSurvey
     /// <summary>The report with the latest metadata. Null if no node has answered.</summary>
     public StatusReport? Newest { get; }
 
-    /// <summary>All members, by name.</summary>
+    /// <summary>All members, sorted by name.</summary>
     public IReadOnlyList<Member> Members { get; }
 
     public IReadOnlyDictionary<string, Member> ById { get; }
@@ -50,7 +51,10 @@ internal sealed class ClusterSurvey
     public IEnumerable<(Member Member, StatusReport Report)> Answering =>
         Members.Where(static member => member.Report is not null).Select(static member => (member, member.Report!));
 
-    /// <summary>Null if the contact node did not supply it, as before version 0.11.0. The same holds for the next two.</summary>
+    /// <summary>
+    /// The replicas and quorums of the keyspaces. Null if the contact node did not supply this report, as before version 0.11.0.
+    /// <see cref="Recovery"/> and <see cref="Processors"/> are null for the same reason.
+    /// </summary>
     public PlacementReport? Placement { get; init; }
 
     public RecoveryReport? Recovery { get; init; }
@@ -59,11 +63,13 @@ internal sealed class ClusterSurvey
 
     public required DateTimeOffset Now { get; init; }
 
-    /// <summary>What runs the nodes. Members that are down are taken to be run like those that answer.</summary>
+    /// <summary>
+    /// How the nodes are deployed, such as on Kubernetes. Members that are down are assumed to be deployed like those that answer.
+    /// </summary>
     public Deployment Deployment =>
         Deployment.Named(Reports.Select(static report => report.RunBy).FirstOrDefault(static by => by is not null));
 
-    /// <summary>The members with these ids, by name.</summary>
+    /// <summary>The members with these ids, sorted by name.</summary>
     public List<Member> MembersOf(IEnumerable<string> ids) =>
         [.. ids.Distinct().Select(ById.GetValueOrDefault).OfType<Member>().OrderBy(static member => member.Name, StringComparer.Ordinal)];
 
@@ -83,7 +89,9 @@ internal sealed class ClusterSurvey
         return [.. all.OrderByDescending(static finding => finding.Outage)];
     }
 
-    /// <summary>The weak points of the layout. They are kept apart, so that a healthy cluster has no findings.</summary>
+    /// <summary>
+    /// Computes the weak points of the cluster's layout. They are separate from the findings, so that a healthy cluster has no findings.
+    /// </summary>
     public IReadOnlyList<Finding> Advice() => [.. LayoutAdvice.Of(this)];
 }
 

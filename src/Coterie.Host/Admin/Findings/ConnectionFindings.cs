@@ -17,7 +17,10 @@ internal static class ConnectionFindings
     public static IEnumerable<Finding> Of(ClusterSurvey survey) =>
         Failures(survey).Concat(survey.Reports.SelectMany(report => Certificates(NameOf(survey, report), report, survey.Now)));
 
-    /// <summary>Describes failures of one kind. They can have a detail each, such as the subject of a certificate.</summary>
+    /// <summary>
+    /// Describes connection failures of one kind: the peers, the cause and the remedy. Each failure can have different details,
+    /// such as the subject of a certificate, so the first peer's serve as an example.
+    /// </summary>
     public static (string Peers, string Cause, string Next) Explain(ClusterSurvey survey, IEnumerable<ConnectFailureReport> failures)
     {
         var byPeer = failures.Select(one => (Peer: NameOf(survey, one), one.Failure)).DistinctBy(static one => one.Peer)
@@ -27,7 +30,10 @@ internal static class ConnectionFindings
         return (List(byPeer.Select(static one => one.Peer)), cause, Remedy(failure.Kind, survey.Deployment));
     }
 
-    /// <summary>Leaves out peers that simply do not answer, because the findings on quorums report them as down.</summary>
+    /// <summary>
+    /// Returns a finding for each kind of connection failure. Peers that simply do not answer are left out, because
+    /// <see cref="QuorumFindings"/> reports them as down.
+    /// </summary>
     private static IEnumerable<Finding> Failures(ClusterSurvey survey) =>
         from report in survey.Reports
         from one in report.ConnectFailures ?? []
@@ -43,7 +49,10 @@ internal static class ConnectionFindings
             Next = explained.Next,
         };
 
-    /// <summary>Whether the reporting node lacks that peer: it has not joined yet, or it sees the member as down.</summary>
+    /// <summary>
+    /// Whether a failed connection matters: the reporting node has not joined a cluster yet, or the peer is a
+    /// member that it sees as down.
+    /// </summary>
     private static bool IsNeeded(StatusReport report, ConnectFailureReport failure) =>
         report.Nodes.Count == 0 || report.Nodes.Any(peer => peer.Id == failure.Node && peer is { Up: false, Removed: false });
 

@@ -11,7 +11,9 @@ internal sealed record KeyspaceAvailability(
     private const string One = "ONE";
     private const string Quorum = "QUORUM";
 
-    /// <summary>Returns one entry for each keyspace with tables, by name. It is empty if the placement is unknown.</summary>
+    /// <summary>
+    /// Returns one entry for each keyspace that has tables, sorted by name. The list is empty if the placement is unknown.
+    /// </summary>
     public static List<KeyspaceAvailability> Of(ClusterSurvey survey) =>
     [
         .. from layout in survey.Placement?.Layouts ?? []
@@ -26,7 +28,9 @@ internal sealed record KeyspaceAvailability(
            select one,
     ];
 
-    /// <summary>Returns a sentence for each group of keyspaces in the same state. There are none while all members are well.</summary>
+    /// <summary>
+    /// Returns a sentence for each group of keyspaces in the same state. Returns none while all members can serve reads and writes.
+    /// </summary>
     public static IEnumerable<string> Describe(ClusterSurvey survey) =>
         from one in survey.Members.Any(IsMissing) ? Of(survey) : []
         group one.Keyspace by one.Describe() into same
@@ -34,11 +38,15 @@ internal sealed record KeyspaceAvailability(
 
     private static bool IsMissing(Member member) => !member.Peer.Removed && (member.WriteTrouble ?? member.ReadTrouble) is not null;
 
-    /// <summary>A member that is starting sees itself as up, so that must be checked apart.</summary>
+    /// <summary>
+    /// Why the member cannot serve reads; null if it can. A member that is starting reports itself as up, so that
+    /// state needs a separate check.
+    /// </summary>
     private static Trouble? ReadTrouble(Member member) => member.Report?.Serving == false ? Trouble.Starting : member.ReadTrouble;
 
     private static Trouble? WriteTrouble(Member member) => member.Report?.Serving == false ? Trouble.Starting : member.WriteTrouble;
 
+    /// <summary>Computes, for each consistency level, the fraction of the keys for which enough replicas are available.</summary>
     /// <param name="worksAtOne">False if requests at ONE need a quorum too, as writes to a Raft group do.</param>
     private static OrderedDictionary<string, double> Shares(
         ClusterSurvey survey, IEnumerable<LayoutReport> layouts, Func<Member, Trouble?> troubleOf, bool worksAtOne)

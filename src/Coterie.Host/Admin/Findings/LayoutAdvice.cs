@@ -3,10 +3,12 @@ using static Coterie.Host.Admin.Findings.FindingText;
 
 namespace Coterie.Host.Admin.Findings;
 
-/// <summary>Finds the weak points of a cluster's layout. They hold for a healthy cluster too, so they are advice and no problems.</summary>
+/// <summary>
+/// Finds the weak points of a cluster's layout. A healthy cluster can have them too, so they are reported as advice and not as problems.
+/// </summary>
 internal static class LayoutAdvice
 {
-    /// <summary>A node is overloaded if it stores this many times the mean of its data centre.</summary>
+    /// <summary>A node counts as overloaded if it stores more than this multiple of its data centre's mean.</summary>
     private const double Overload = 1.2;
 
     /// <summary>The most cores that are recommended for one node. One thread commits its writes, so it cannot use many more.</summary>
@@ -100,7 +102,8 @@ internal static class LayoutAdvice
         var racks = members.CountBy(static member => member.Peer.Rack).OrderBy(static rack => rack.Key, StringComparer.Ordinal).ToList();
         var machines = members.ToLookup(static member => member.Peer.MachineId, static member => member.Peer.Id);
 
-        // A machine with fewer nodes than the others puts more on each. That is no fault of the racks unless it stores more as a whole.
+        // Find the most overloaded node in a rack that has fewer nodes than the largest. Its machine as a whole must be overloaded
+        // too: a machine with fewer nodes than the others stores more on each node, and uneven racks are not the cause of that.
         var worst = (
             from layout in placement.Layouts
             where layout.Level == "QUORUM" && racks.DistinctBy(static rack => rack.Value).Count() > 1

@@ -2,16 +2,19 @@ namespace Coterie.Host.Admin.Findings;
 
 /// <summary>A member's state, combined from its own report and those of its peers.</summary>
 /// <param name="Report">The member's own status; null if it has not answered.</param>
-/// <param name="IsUp">Whether the largest side of the cluster sees the member alive.</param>
+/// <param name="IsUp">Whether the member is alive according to the node that sees the most members alive.</param>
 internal sealed record Member(PeerReport Peer, string Name, StatusReport? Report, bool IsUp)
 {
-    /// <summary>Whether the member answers another node's attempts to connect, although they fail.</summary>
+    /// <summary>Whether another node's attempts to connect to the member fail although the member answers them.</summary>
     public bool RefusesConnections { get; init; }
 
     /// <summary>Whether the member is known to run, even if it takes no part in quorums.</summary>
     public bool IsRunning => !Peer.Removed && (IsUp || Report is not null || RefusesConnections);
 
-    /// <summary>A node that is too sick to report its status may still answer heartbeats.</summary>
+    /// <summary>
+    /// The causes for which the member is sick. Without a report from the member, they come from its peers, since a node that is
+    /// too sick to report its status may still answer heartbeats.
+    /// </summary>
     public IReadOnlyList<string> Sickness => Report?.Sickness ?? (IsUp ? Peer.Sickness : null) ?? [];
 
     public bool IsRecovering => Report is { IsRecovering: true };
@@ -32,7 +35,7 @@ internal sealed record Member(PeerReport Peer, string Name, StatusReport? Report
     public Trouble? ReadTrouble => Absence ?? (Report?.Incomplete > 0 ? Trouble.Incomplete : null);
 }
 
-/// <summary>A state of members, as the end of a sentence about one or several of them.</summary>
+/// <summary>A faulty state of a member, as the phrases that end a sentence about one member and about several.</summary>
 internal sealed record Trouble(string OfOne, string OfSeveral)
 {
     public static Trouble Down { get; } = new("is down", "are down");

@@ -26,7 +26,7 @@ internal static class NodeFindings
             .Concat(survey.Answering.SelectMany(one => Storage(survey, one.Member, one.Report)))
             .Concat(survey.Answering.SelectMany(one => Setup(one.Member, one.Report)));
 
-    /// <summary>The only finding if no node answers, or none that answers is a member.</summary>
+    /// <summary>Returns the finding for a survey without members: no node answers, or none that answers is in a cluster.</summary>
     public static Finding WithoutMembers(ClusterSurvey survey) => survey.Reports.Count == 0
         ? NoAnswer
         : new Finding
@@ -42,7 +42,7 @@ internal static class NodeFindings
 
     private static IEnumerable<Finding> Sicknesses(ClusterSurvey survey, Member member)
     {
-        // A node is sick only if most of its peers have faster disks.
+        // A node counts as sick only if most of its peers have faster disks. IsDiskTooSlow also covers equally slow disks.
         var isSick = Has(member, Sickness.SlowDisk);
         if (isSick || member.Report is { IsDiskTooSlow: true })
         {

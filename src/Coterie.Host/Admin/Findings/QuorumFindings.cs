@@ -12,7 +12,8 @@ internal static class QuorumFindings
 
     public static IEnumerable<Finding> Of(ClusterSurvey survey)
     {
-        // This comes first, because the recoveries and moves that other findings wait for cannot end before it.
+        // A lost majority is reported first. Other findings tell the user to wait for recoveries and moves, and those cannot end
+        // until the majority is restored.
         if (MajorityLost(survey) is { } majority)
         {
             yield return majority;
@@ -108,7 +109,7 @@ internal static class QuorumFindings
             (writes.Count > 0 ? member.WriteTrouble : null) ?? (reads.Count > 0 ? member.ReadTrouble : null);
     }
 
-    /// <returns>The absent voters, if they are too many.</returns>
+    /// <returns>The voters that are absent, if the others are no majority; otherwise null.</returns>
     private static List<Member>? VotersDown(ClusterSurvey survey)
     {
         var voters = VotersOf(survey);
@@ -116,7 +117,10 @@ internal static class QuorumFindings
         return absent.Count > 0 && Spare(survey, voters, static member => member.Absence) < 0 ? absent : null;
     }
 
-    /// <summary>Without a placement, all members are taken for voters. That is exact up to five.</summary>
+    /// <summary>
+    /// Returns the quorum of the metadata log's voters. If the placement is unknown, all members are assumed to be voters, which is
+    /// exact for up to five members.
+    /// </summary>
     private static QuorumReport VotersOf(ClusterSurvey survey)
     {
         var all = survey.Members.Where(static member => member.Peer is { Removed: false, Membership: not Membership.Joining }).ToList();
@@ -187,7 +191,8 @@ internal static class QuorumFindings
             : $"Start {List(down)} again{survey.Deployment.Start}.{displaced}";
         var allDown = survey.Members.Where(static member => member.Absence == Trouble.Down).Select(static member => member.Peer.Label);
 
-        // Members that are running can be brought back, so only those that are down count as reasons for a takeover.
+        // Suggest a takeover only if the voters lack a majority even when all running members are counted, since
+        // those can be brought back.
         return Spare(survey, VotersOf(survey), static member => member.IsRunning ? null : member.Absence) < 0
             ? $"{start} The network may instead have cut off {List(survey.Members.Where(static member => member.IsUp))}, "
                 + "so first ask one of the others for its status. "
@@ -227,8 +232,9 @@ internal static class QuorumFindings
         };
     }
 
+    /// <summary>A consistency level that some keyspaces cannot reach, and the members that are the cause.</summary>
     /// <param name="Requests">The kinds of request that fail.</param>
-    /// <param name="Outcome">The verb of the effect, with the share of the keys unless all are affected.</param>
+    /// <param name="Outcome">The words "fail" or "can fail", followed by the share of the keys unless all are affected.</param>
     private sealed record Loss(
         IReadOnlyList<string> Keyspaces, string Level, string Requests, string Outcome, string Cause, List<Member> Culprits);
 }

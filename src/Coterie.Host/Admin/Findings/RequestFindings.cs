@@ -3,14 +3,20 @@ using static Coterie.Host.Admin.Findings.FindingText;
 
 namespace Coterie.Host.Admin.Findings;
 
-/// <summary>Finds that clients' requests fail, from the errors that the nodes have counted. That also covers unknown causes.</summary>
+/// <summary>
+/// Reports failing client requests, from the errors that the nodes have counted. This also covers causes that no other finding detects.
+/// </summary>
 internal static class RequestFindings
 {
-    // Single requests fail in a healthy cluster too, as when conditional writes contend.
+    // The least number and share of failed requests for which a node is reported. Single requests fail in a healthy cluster too, as
+    // when conditional writes contend.
     private const int FailuresMin = 5;
     private const double ShareMin = 0.01;
 
-    /// <summary>Fewer failures count if most requests fail, since a client that waits for each timeout sends few requests.</summary>
+    /// <summary>
+    /// The least number of failures to report if most requests fail. It is lower, because a client that waits for each
+    /// timeout sends few requests.
+    /// </summary>
     private const int FailuresMinIfMostFail = 2;
 
     public static IEnumerable<Finding> Of(ClusterSurvey survey)

@@ -34,7 +34,7 @@ internal static class StopCheck
     }
 
     /// <summary>The reasons not to stop a member that has just tried to open new connections to its live peers.</summary>
-    /// <param name="tried">Null if the member has not answered, although its version can.</param>
+    /// <param name="tried">The result of the attempt. Null if the member has not answered, although its version supports the check.</param>
     public static IEnumerable<Finding> OfNewConnections(ClusterSurvey survey, Member member, NewConnectionsReport? tried) => tried is null
         ? [Reason("The effect is not known", $"{member.Name} has not checked its connections in time", "Ask again.")]
         : from failure in tried.Failures
@@ -42,7 +42,10 @@ internal static class StopCheck
           let explained = ConnectionFindings.Explain(survey, same)
           select Reason($"After a restart, {member.Name} could not connect to {explained.Peers}", explained.Cause, explained.Next);
 
-    /// <summary>Finds the certificates that would keep a restarted member out. Connections that are open now do not show them.</summary>
+    /// <summary>
+    /// Finds the certificates that would prevent a restarted member from rejoining. Connections that are already open do
+    /// not reveal such problems.
+    /// </summary>
     private static IEnumerable<Finding> Certificates(ClusterSurvey survey, HashSet<Member> stopped)
     {
         var expired = survey.Members.Where(member => member.IsUp && member.Report?.CertificateEnds < survey.Now + RestartTime).ToList();
@@ -60,7 +63,8 @@ internal static class StopCheck
 
     private static IEnumerable<Finding> Quorums(ClusterSurvey survey, PlacementReport placement, HashSet<Member> stopped)
     {
-        // Requests at a local level go to a node of that data centre, so there are none once all of them are stopped.
+        // Ignore the local level of a data centre whose nodes would all be stopped. Requests at that level go to a node of that
+        // data centre, so there would be none.
         var unused = survey.Members.Where(static member => !member.Peer.Removed).GroupBy(static member => member.Peer.Datacenter)
             .Where(stopped.IsSupersetOf).Select(static same => PlacementReport.LocalLevelOf(same.Key));
         var lost =
@@ -96,7 +100,10 @@ internal static class StopCheck
                     : "Keep three copies on at least three nodes, or accept the outage.");
     }
 
-    /// <summary>Finds the work that needs the members, or that must end before the next node can be spared.</summary>
+    /// <summary>
+    /// Finds the background work that must end before the members are stopped: recoveries and moves, which would pause,
+    /// and the delivery of hints.
+    /// </summary>
     private static IEnumerable<Finding> Work(ClusterSurvey survey, HashSet<Member> stopped)
     {
         var others = survey.Members.Where(other => !stopped.Contains(other) && other.IsUp).ToList();
@@ -121,7 +128,9 @@ internal static class StopCheck
         }
     }
 
-    /// <summary>A member counts toward a quorum only if it is known to answer reads and writes in time.</summary>
+    /// <summary>
+    /// Why a member cannot be counted toward a quorum; null if it can. It counts only if it is known to answer reads and writes in time.
+    /// </summary>
     private static Trouble? TroubleOf(Member member) => member.WriteTrouble ?? member.ReadTrouble ?? member switch
     {
         { Report: null } => Trouble.Silent,

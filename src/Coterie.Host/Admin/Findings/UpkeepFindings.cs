@@ -5,7 +5,7 @@ namespace Coterie.Host.Admin.Findings;
 /// <summary>Finds background work that has stalled: range moves, anti-entropy, sweeps, feeds and their processors, and backups.</summary>
 internal static class UpkeepFindings
 {
-    /// <summary>The delay from which a feed or a processor is behind. Under load, both always lag by a moment.</summary>
+    /// <summary>The lag above which a feed or a processor is reported as behind. Under load, both always lag a little.</summary>
     public const double LagSecondsMax = 60;
 
     public static IEnumerable<Finding> Of(ClusterSurvey survey) =>
@@ -22,7 +22,10 @@ internal static class UpkeepFindings
             ?? backups.MaxBy(static backup => backup.AgeSeconds);
     }
 
-    /// <summary>A move can rightly take hours, so it is stuck only if it has an obstacle.</summary>
+    /// <summary>
+    /// Reports a move of data that is blocked by a member that cannot accept writes. Its duration is no sign of a problem, since a
+    /// healthy move can take hours.
+    /// </summary>
     private static IEnumerable<Finding> Move(ClusterSurvey survey)
     {
         var blocking = survey.Members.Where(static member => member is { WriteTrouble: not null, Peer.Removed: false }).ToList();
@@ -84,7 +87,10 @@ internal static class UpkeepFindings
             Next = "Run `coterie repair` with all of them up. It refills a copy that differs from a majority, or says that none agrees.",
         };
 
-    /// <summary>Leaves out pairs that another finding explains, and those that a move is still filling.</summary>
+    /// <summary>
+    /// Returns the pairs of replicas that have not been found equal for too long. It leaves out pairs that another finding
+    /// explains, and those that a move is still filling.
+    /// </summary>
     private static IEnumerable<OverduePair> OverduePairs(ClusterSurvey survey, Member member, StatusReport report) =>
         from table in report.Tables
         from pair in table.Pairs
@@ -94,7 +100,10 @@ internal static class UpkeepFindings
         where seconds > 600 + (5 * report.RepairIntervalSeconds) && (report.Moving is null || pair.Failure is not null)
         select new OverduePair(table.Keyspace, table.Table, $"{member.Name} and {peer.Name}", seconds, pair.Failure);
 
-    /// <summary>Leaves out nodes that are cut off themselves: the others name them, and two findings would contradict each other.</summary>
+    /// <summary>
+    /// Reports tables whose sweeps are held up by other members. Reports from nodes that are cut off are ignored: the other nodes
+    /// name them as the cause, and the two findings would contradict each other.
+    /// </summary>
     private static IEnumerable<Finding> Sweeps(ClusterSurvey survey)
     {
         var nodes = survey.Answering.Where(static one => one.Member.IsUp && one.Report.HeldSweeps is [_, ..]).ToList();
@@ -116,7 +125,7 @@ internal static class UpkeepFindings
         };
     }
 
-    /// <summary>Null if the disk does not fill within ten years.</summary>
+    /// <summary>Estimates when the node's disk will be full at its present rate of growth. Null if not within ten years.</summary>
     private static double? SecondsUntilFull(StatusReport report) =>
         report.FreeBytes / report.GrowthBytesPerSecond is >= 0 and < 3_650.0 * TimeSpan.SecondsPerDay and var seconds ? seconds : null;
 
@@ -134,7 +143,10 @@ internal static class UpkeepFindings
             Next = "Mend the other findings. If there are none, reduce the rate of writes or add nodes. No record is lost.",
         };
 
-    /// <summary>A rebuild can rightly take hours, so it is behind only if it has an obstacle.</summary>
+    /// <summary>
+    /// Reports feed processors that lag. A healthy rebuild can take hours, so a processor that is rebuilding is reported only if no
+    /// instance of it runs or a member is down.
+    /// </summary>
     private static IEnumerable<Finding> Processors(ClusterSurvey survey) =>
         from processor in survey.Processors?.Processors ?? []
         where processor.LagSeconds > LagSecondsMax && !(processor is { Rebuilding: true, Instances: > 0 } && AreAllUp(survey))
@@ -167,7 +179,10 @@ internal static class UpkeepFindings
 
     private static bool AreAllUp(ClusterSurvey survey) => survey.Members.All(static member => member.IsUp || member.Peer.Removed);
 
-    /// <summary>Each data centre may have an address of its own, and one's backups must not hide that another's fail.</summary>
+    /// <summary>
+    /// Reports failing or overdue backups, separately for each destination. Each data centre may have its own destination, and
+    /// successful backups to one must not hide failures at another.
+    /// </summary>
     private static IEnumerable<Finding> Backups(ClusterSurvey survey) =>
         survey.Answering.GroupBy(static one => one.Report.Backup?.To).SelectMany(static same => BackupsOf([.. same]));
 
