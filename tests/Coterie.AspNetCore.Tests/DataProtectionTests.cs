@@ -29,7 +29,7 @@ public sealed class DataProtectionTests : IAsyncLifetime
         var (first, second) = (Start("shop"), Start("shop"));
         Assert.Empty(KeysOf(first).GetAllKeys().Concat(KeysOf(second).GetAllKeys()));
 
-        // Each has found no key, and makes one as the framework does.
+        // Neither instance has found a key, so each creates one, as the framework does.
         var made = new[] { first, second }.Select(static one => NewKey(one, TimeSpan.Zero)).ToList();
 
         Assert.All([first, second, Start("shop")], one => Assert.Equal(made[0].KeyId, Assert.Single(KeysOf(one).GetAllKeys()).KeyId));

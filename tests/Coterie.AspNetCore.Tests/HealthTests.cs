@@ -131,7 +131,7 @@ public sealed class HealthTests
         }
     }
 
-    /// <summary>A row whose request does not end until it is released.</summary>
+    /// <summary>A row type whose constructor blocks until the test releases it, which keeps its request in flight.</summary>
     private sealed class Held
     {
         public Held(string key) => Release.Task.Wait();

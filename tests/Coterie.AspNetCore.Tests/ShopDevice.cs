@@ -6,7 +6,9 @@ namespace Coterie.AspNetCore.Tests;
 
 /// <summary>A browser that sends requests to instances of a sample application.</summary>
 /// <param name="customer">Holds the session's cookie. The devices of one customer share it.</param>
-/// <param name="shops">A request that fails is repeated at the next of several instances. With one instance, it must succeed.</param>
+/// <param name="shops">
+/// The instances. A request that fails is repeated at the next one. If there is only one, the request must succeed.
+/// </param>
 internal sealed class ShopDevice(HttpClient customer, IReadOnlyList<SampleProcess> shops, CancellationToken cancellation)
 {
     public static HttpClient NewCustomer() => new(new SocketsHttpHandler { UseProxy = false, AllowAutoRedirect = false });
@@ -36,7 +38,7 @@ internal sealed class ShopDevice(HttpClient customer, IReadOnlyList<SampleProces
         return response;
     }
 
-    /// <summary>Repeats a request at the next instance, with growing patience, until one serves it.</summary>
+    /// <summary>Repeats a request at the next instance, with a growing timeout, until one serves it.</summary>
     private async Task<HttpResponseMessage> RepeatAsync(string path, Func<Uri, CancellationToken, Task<HttpResponseMessage>> send)
     {
         for (var (attempt, first) = (1, Random.Shared.Next(shops.Count)); ; attempt++)

@@ -32,7 +32,8 @@ internal sealed class ShopLedger
         }
     }
 
-    /// <param name="customers">One device of each.</param>
+    /// <summary>Asserts that the shop's carts, orders and sales agree with what was added and removed.</summary>
+    /// <param name="customers">One device of each customer.</param>
     public async Task AssertAddsUpAsync(IReadOnlyList<ShopDevice> customers, int orderedMin, CancellationToken cancellation)
     {
         var (carts, ordered) = (new List<CartLine>(), new List<CartLine>());

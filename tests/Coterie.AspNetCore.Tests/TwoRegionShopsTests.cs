@@ -60,7 +60,10 @@ public sealed class TwoRegionShopsTests : IDisposable
         await regions.MetricAsync("coterie_hints_waiting") == 0
         && (await CoterieCommand.RunAsync("repair", "--contact", regions.East[0].Admin.ToString())).ExitCode == 0);
 
-    /// <summary>A checkout needs a majority of all copies, which neither region has. Returns the same request, to be repeated.</summary>
+    /// <summary>
+    /// Asserts that a checkout fails while the regions are cut apart: it needs a majority of all copies, which neither region has.
+    /// Returns a function that repeats the same request.
+    /// </summary>
     private static async Task<Func<Task>> FailToCheckOutAsync(ShopDevice device)
     {
         var (path, seen) = ($"/checkout?id={Guid.NewGuid()}", await device.GetAsync<CartLine[]>("/cart"));
