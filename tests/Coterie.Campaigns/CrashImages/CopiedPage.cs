@@ -7,8 +7,8 @@ using Coterie.Storage;
 namespace Coterie.Campaigns.CrashImages;
 
 /// <summary>
-/// A page of copied rows that is large enough to be ingested, with its dirty mark. A crash may leave the mark without the rows, but never
-/// the rows without the mark, or only some of them.
+/// A page of copied rows that is large enough to be ingested, with the mark that makes its Merkle leaf dirty. A crash may leave the
+/// mark without the rows. It must never leave the rows without the mark, or only some of the rows.
 /// </summary>
 internal static class CopiedPage
 {
@@ -30,7 +30,10 @@ internal static class CopiedPage
         return batch;
     }
 
-    /// <summary>Adds the entries that the store must have, given those that it shows.</summary>
+    /// <summary>
+    /// Adds the entries that the store must have after a crash to the expected ones. If the page was not acknowledged, that depends
+    /// on whether its first row and its mark are in the store.
+    /// </summary>
     public static void Expect(
         IStorageEngine store, bool isAcknowledged, IDictionary<string, byte[]> data, IDictionary<string, byte[]> leaves)
     {
