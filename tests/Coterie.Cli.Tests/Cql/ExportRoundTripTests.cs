@@ -9,7 +9,7 @@ using Coterie.Tools.Copy;
 
 namespace Coterie.Cli.Tests.Cql;
 
-/// <summary>Random values of random types leave a node by each export, and come back by its import as the same bytes.</summary>
+/// <summary>Tests that random values of random types have the same bytes after each kind of export and the matching import.</summary>
 public sealed class ExportRoundTripTests : IDisposable
 {
     private const int Rows = 25;
@@ -56,7 +56,8 @@ public sealed class ExportRoundTripTests : IDisposable
             INSERT INTO k.t (k, c) VALUES (-1, 0);
             """);
 
-        // As in Cassandra, SELECT JSON gives null for NaN, and no JSON can express the raw values. So each step adds values.
+        // Each step adds values that the previous export cannot represent: SELECT JSON gives null for NaN, as in Cassandra, and no
+        // JSON can express the raw values.
         await InsertAsync(clustering: 1);
         await CheckAsync(client, "SELECT JSON", clear => ThroughJsonAsync(client, "SELECT JSON * FROM k.t", clear));
         values.HasNonFinite = true;

@@ -3,7 +3,10 @@ using Coterie.Clients.Cql;
 
 namespace Coterie.Cli.Tests.Cql;
 
-/// <summary>Uses a real node, because its error messages decide what is left out.</summary>
+/// <summary>
+/// Tests which table options are left out of another database's schema. It uses a real node, because the node's
+/// error messages decide that.
+/// </summary>
 public sealed class ForeignSchemaTests
 {
     private const string Refused = "refused";

@@ -26,7 +26,10 @@ internal sealed class RandomValues(Random random)
     /// <summary>Whether NaN and the infinities occur.</summary>
     public bool HasNonFinite { get; set; }
 
-    /// <summary>Whether the values occur that only bytes can express: zero-byte numbers, IPv4 in IPv6, the least duration.</summary>
+    /// <summary>
+    /// Whether to generate values that only bytes can express: numbers of zero bytes, IPv4 addresses in IPv6 form,
+    /// and the smallest duration.
+    /// </summary>
     public bool HasRawValues { get; set; }
 
     public CqlType Type(int depth) => CqlTypeParser.Parse((depth == 0 ? -1 : random.Next(6)) switch

@@ -6,7 +6,7 @@ namespace Coterie.Cli.Tests.Manual;
 /// <summary>Checks the page of commands against the program.</summary>
 public sealed partial class CommandsPageTests
 {
-    /// <summary>These take any setting as an option.</summary>
+    /// <summary>The commands that accept any configuration setting as an option.</summary>
     private static readonly string[] TakeSettings = ["start", "replace", "check-config"];
 
     private static readonly RootCommand Root = Commands.Create();

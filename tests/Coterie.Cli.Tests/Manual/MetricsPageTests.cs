@@ -40,7 +40,8 @@ public sealed partial class MetricsPageTests : IDisposable
             """, Cancel);
         await cluster.WaitUntilReplicasAreEqualAsync(Cancel);
 
-        // Replicas can be equal before background repair has compared them, which it cannot do once a node is dead.
+        // Wait for background repair before killing a node. Replicas can be equal before it has compared them, and it cannot
+        // compare them once a node is dead.
         await ReadUntilSeriesOfAsync(["coterie_repair_since_equal_seconds"], minutes: 3);
         await cluster.Nodes[1].KillAsync();
         await using var db = new CoterieClient($"Contact Points={cluster.Nodes[0].ContactPoint};Consistency=ONE;Timeout=60");
@@ -107,7 +108,7 @@ public sealed partial class MetricsPageTests : IDisposable
 
     private static bool IsOfClient(string name) => name.Contains('.', StringComparison.Ordinal);
 
-    /// <summary>The page's rule for types.</summary>
+    /// <summary>Derives a metric's type from its name, by the rule that the page states.</summary>
     private static string TypeByName(string name) =>
         name == "coterie_cql_request_seconds" ? "histogram" : name.EndsWith("_total", StringComparison.Ordinal) ? "counter" : "gauge";
 
@@ -117,7 +118,7 @@ public sealed partial class MetricsPageTests : IDisposable
         Assert.True(missing + extra == "", $"Add to docs/metrics.md: {missing}\nRemove from it: {extra}");
     }
 
-    /// <summary>Returns the settings for a certificate, since a node without one does not export when it expires.</summary>
+    /// <summary>Returns the settings for a certificate. A node without one does not export the metric of its expiry.</summary>
     private Dictionary<string, string> Certificate()
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);

@@ -40,7 +40,10 @@ public sealed class TableOperationTests : IAsyncLifetime
         _directory.Delete(recursive: true);
     }
 
-    /// <summary>The operations share the samples, which take seconds to create. Those that remove rows come last.</summary>
+    /// <summary>
+    /// All operations run in one test because they share the sample tables, which take seconds to create. Those
+    /// that remove rows come last.
+    /// </summary>
     [Fact]
     [Integration]
     public async Task Every_operation_keeps_every_setting_or_says_why_it_cannot()
@@ -54,7 +57,7 @@ public sealed class TableOperationTests : IAsyncLifetime
         await SetByAlterAsync();
     }
 
-    /// <summary>Every setting has a sample that is not its default.</summary>
+    /// <summary>Checks that every setting has a sample table in which it differs from the default.</summary>
     private async Task CheckSamplesAsync()
     {
         var plain = await OptionLinesAsync("plain");
@@ -69,7 +72,8 @@ public sealed class TableOperationTests : IAsyncLifetime
         object?[] used = [.. _source.Metadata.Keyspaces.Values, .. options, .. options.Select(static one => one.Items)];
         object[] defaults = [new KeyspaceSchema("", new SimpleStrategy(1)), TableOptions.Default, new ItemTable("", default)];
 
-        // No finished table has the marker of a restore. RestoredTableTests in the simulator checks the operations that keep it.
+        // Leave out the restore marker, which no finished table has. RestoredTableTests in the simulator checks
+        // the operations that keep it.
         var values = used.OfType<object>().Concat(defaults).SelectMany(TableProperties.Of).Distinct()
             .Where(static setting => setting.Name != $"{nameof(TableOptions)}.{nameof(TableOptions.Restore)}");
         Assert.DoesNotContain(values.CountBy(static setting => setting.Name), static setting => setting.Value == 1);
@@ -78,7 +82,7 @@ public sealed class TableOperationTests : IAsyncLifetime
             (await _source.RunAsync($"DESCRIBE TABLE k.{table}"))[0].TrimEnd(';').Split("\n    AND ")[1..];
     }
 
-    /// <summary>A described schema creates the same tables.</summary>
+    /// <summary>Checks that the output of DESCRIBE creates the same tables.</summary>
     private async Task DescribeAsync()
     {
         await using var target = await SampleCluster.StartAsync(PathOf("described"));
@@ -93,7 +97,7 @@ public sealed class TableOperationTests : IAsyncLifetime
         await AssertKeptAsync(target, OfCql, keepsId: false, rows: 0);
     }
 
-    /// <summary>ALTER and TRUNCATE keep what they do not name.</summary>
+    /// <summary>Checks that ALTER and TRUNCATE keep the settings that they do not name.</summary>
     private async Task AlterAndTruncateAsync()
     {
         foreach (var sample in OfCql)
@@ -114,7 +118,7 @@ public sealed class TableOperationTests : IAsyncLifetime
         }
     }
 
-    /// <summary>ALTER sets an option as CREATE does.</summary>
+    /// <summary>Checks that ALTER sets each option as CREATE does.</summary>
     private async Task SetByAlterAsync()
     {
         foreach (var sample in All.Where(static sample => TableSamples.Options.ContainsKey(sample.Name)))
@@ -128,7 +132,7 @@ public sealed class TableOperationTests : IAsyncLifetime
         }
     }
 
-    /// <summary>Undrop of a table or a keyspace also keeps the ids.</summary>
+    /// <summary>Checks that undropping a table or a keyspace keeps the settings and the ids.</summary>
     private async Task UndropAsync()
     {
         var keyspaces = All.Select(static sample => sample.Keyspace).Distinct();
@@ -145,7 +149,10 @@ public sealed class TableOperationTests : IAsyncLifetime
         await AssertKeptAsync(_source, All, keepsId: true);
     }
 
-    /// <summary>A restore, into another cluster or in place, gives new ids and names the expiring tables and the new feeds.</summary>
+    /// <summary>
+    /// Checks that a restore, into another cluster or in place, keeps the settings and assigns new ids. Its notes must name the
+    /// tables whose rows expire, and those that get a new feed.
+    /// </summary>
     private async Task RestoreAsync()
     {
         await using var target = await SampleCluster.StartAsync(PathOf("restored"));
@@ -168,7 +175,7 @@ public sealed class TableOperationTests : IAsyncLifetime
         }
     }
 
-    /// <summary>A migration names the tables that it cannot copy.</summary>
+    /// <summary>Checks that a migration keeps the settings, and names the tables that it cannot copy.</summary>
     private async Task MigrateAsync()
     {
         await using var target = await SampleCluster.StartAsync(PathOf("migrated"));

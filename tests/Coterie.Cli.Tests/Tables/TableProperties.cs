@@ -8,7 +8,10 @@ namespace Coterie.Cli.Tests.Tables;
 /// <summary>Lists the settings in a table's metadata by reflection, so that a new one is compared without being named here.</summary>
 internal static class TableProperties
 {
-    /// <summary>The properties that are state or contents, and no settings. The ignored options are compared through DESCRIBE.</summary>
+    /// <summary>
+    /// The properties that hold state or contents rather than settings. Options that Coterie accepts but ignores are compared
+    /// through DESCRIBE instead.
+    /// </summary>
     private static readonly Dictionary<Type, string[]> NotSettings = new()
     {
         [typeof(KeyspaceSchema)] = ["Name", "Tables", "Types", "Dropped", "DroppedAt", "Replication", "PendingReplication"],

@@ -1,6 +1,6 @@
 namespace Coterie.Cli.Tests.Tables;
 
-/// <summary>A table with one option that is not the default, or of one kind.</summary>
+/// <summary>A sample table: either it has one option that is not the default, or it represents one kind of table.</summary>
 /// <param name="Statements">Create the table and write one row. Null for a table of DynamoDB's API.</param>
 internal sealed record TableSample(string Keyspace, string Name, string[]? Statements)
 {
@@ -50,7 +50,7 @@ internal static class TableSamples
         "CREATE TYPE g.place (street text)",
     ];
 
-    /// <summary>A leader-based keyspace has no add-wins tables and no counters.</summary>
+    /// <summary>All samples. The leader-based keyspace <c>g</c> cannot have add-wins or counter tables, so it lacks those.</summary>
     public static TableSample[] All { get; } =
     [
         .. Of("k"),
@@ -75,7 +75,10 @@ internal static class TableSamples
         ("PutItem", """ "Item": {"id": {"N": "1"}, "v": {"S": "a"}} """),
     ];
 
-    /// <summary>Only a global table can have a global index and a stream.</summary>
+    /// <summary>
+    /// Returns the fields of the CreateTable request that depend on the table's kind. Only a global table can have a
+    /// global index and a stream.
+    /// </summary>
     private static string FieldsOf(string kind) => kind == "global"
         ? """
           "AttributeDefinitions": [{"AttributeName": "id", "AttributeType": "N"}, {"AttributeName": "v", "AttributeType": "S"}],
