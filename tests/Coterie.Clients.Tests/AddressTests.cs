@@ -8,7 +8,9 @@ using static Coterie.Clients.Tests.Database;
 
 namespace Coterie.Clients.Tests;
 
-/// <summary>The client's network is a table of routes here, so that any address can lead to any node, or to none.</summary>
+/// <summary>
+/// Tests which addresses the client uses. A table of routes replaces its network, so that any address can lead to any node, or to none.
+/// </summary>
 public sealed class AddressTests(AddressTests.Clusters clusters) : IClassFixture<AddressTests.Clusters>
 {
     private static readonly IPEndPoint[] Outside = [.. Enumerable.Range(1, 3).Select(static i => IPEndPoint.Parse($"192.0.2.{i}:9042"))];

@@ -82,7 +82,8 @@ public abstract class EventSubscriptionTests(Database database, bool isLeaderBas
         await Assert.ThrowsAsync<UnknownOutcomeException>(() => delivery.ResumeAsync("a", _stop.Token));
         Assert.False(await db.RetryAsync(async () => await subscription.ParkedAsync().AnyAsync(), _stop.Token));
 
-        // The checkpoint passes this record, and the shard's next holder would find no entry that makes it resume the stream.
+        // This event must be handled now. The checkpoint moves past its record, and the entry of the parked stream is gone, so the
+        // shard's next holder would not resume the stream.
         await DeliverAsync(await PayAsync("a", 2));
         Assert.Equal([1, 2], VersionsOf("a"));
 
@@ -91,7 +92,7 @@ public abstract class EventSubscriptionTests(Database database, bool isLeaderBas
             await HandleAsync(stored, stop);
             if (stored.Version == 1)
             {
-                // The next request stores the position, and the one after it removes the entry.
+                // Let the next request store the position. Lose the answer to the one after it, which unparks the stream.
                 link.ReplaceNext(answer =>
                 {
                     link.ReplaceNext(static _ => null);

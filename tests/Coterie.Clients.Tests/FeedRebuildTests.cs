@@ -4,10 +4,10 @@ using Coterie.Clients.Feeds;
 
 namespace Coterie.Clients.Tests;
 
-/// <summary>The projection is the set of the table's ids.</summary>
+/// <summary>Tests how feed readers and processors rebuild a projection, which here is the set of the table's ids.</summary>
 public sealed class FeedRebuildTests(Database database) : ProcessorFixture(database)
 {
-    /// <summary>A lease for tests that wait until one has expired.</summary>
+    /// <summary>A short lease duration, for tests that wait until a lease has expired.</summary>
     private static readonly TimeSpan Short = TimeSpan.FromSeconds(2);
 
     private readonly ConcurrentDictionary<int, bool> _ids = [];
@@ -69,7 +69,10 @@ public sealed class FeedRebuildTests(Database database) : ProcessorFixture(datab
         await ProjectsAsync(0, 0);
     }
 
-    /// <summary>Another instance could handle records for that long. A busy machine only makes the wait longer.</summary>
+    /// <summary>
+    /// Until then, another instance could still be handling records. The test checks only a lower bound, and a busy machine
+    /// only makes the wait longer.
+    /// </summary>
     [Fact]
     public async Task After_the_checkpoints_were_deleted_the_rebuild_waits_until_all_former_leases_have_expired()
     {
@@ -146,7 +149,7 @@ public sealed class FeedRebuildTests(Database database) : ProcessorFixture(datab
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
         {
-            // The enumeration has no other end.
+            // Cancellation is the only way to end the enumeration.
         }
     }
 

@@ -30,7 +30,7 @@ internal sealed class LagGauges : IDisposable
         }
     }
 
-    /// <summary>Returns -1 for a gauge without a measurement.</summary>
+    /// <summary>Reads the lag in records and in seconds. A gauge without a measurement gives -1.</summary>
     public (double Records, double Seconds) Of(int? shard)
     {
         _values.Clear();

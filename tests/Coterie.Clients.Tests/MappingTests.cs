@@ -16,7 +16,7 @@ public sealed class MappingTests(Database database)
         CqlConverters.AddJson<Address>(JsonSerializerOptions.Default);
     }
 
-    /// <summary>The address is JSON in a text column, and keeps its fields in a user-defined type.</summary>
+    /// <summary>The address is stored as JSON in the text column, but field by field in the user-defined type.</summary>
     [Fact]
     public async Task Converters_apply_wherever_their_stored_type_fits()
     {
@@ -35,7 +35,7 @@ public sealed class MappingTests(Database database)
         Assert.Throws<ArgumentException>(static () => CqlConverters.Add<string, string>(static text => text, static text => text));
     }
 
-    /// <summary>Converters hold for the whole process, so these are not added.</summary>
+    /// <summary>The converters are called directly, because registering them would affect the whole process.</summary>
     [Fact]
     public void A_converter_to_long_applies_to_all_integer_columns_but_not_to_timestamps()
     {

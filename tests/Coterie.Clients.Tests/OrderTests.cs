@@ -4,7 +4,7 @@ using static Coterie.Clients.Tests.Database;
 
 namespace Coterie.Clients.Tests;
 
-/// <summary>The simulator's <c>checkouts</c> run has the races and faults.</summary>
+/// <summary>Tests checkouts and orders step by step. The simulator's <c>checkouts</c> run covers races and faults.</summary>
 public sealed class OrderTests(Database database) : IAsyncLifetime
 {
     private readonly CartStore _carts = StoreOf(database.Client);

@@ -117,7 +117,10 @@ public sealed class SchemaMigratorTests(Database database)
         Assert.Equal(1, await Db.QueryFirstOrDefaultAsync<long>($"SELECT n FROM {new CqlName(_table)}"));
     }
 
-    /// <summary>Without their partners, the undo scripts are recorded as the client of 0.11.0 did.</summary>
+    /// <summary>
+    /// The test first applies the undo scripts without their forward scripts. That records them in the history, as
+    /// the client of 0.11.0 did.
+    /// </summary>
     [Fact]
     public async Task A_history_that_has_recorded_undo_scripts_continues_after_them()
     {
