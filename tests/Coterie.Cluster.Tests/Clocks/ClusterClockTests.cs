@@ -6,7 +6,9 @@ using Coterie.Model.Time;
 
 namespace Coterie.Cluster.Tests.Clocks;
 
-/// <summary>Times are in seconds from the true time.</summary>
+/// <summary>
+/// Tests how a node derives the cluster's time from its peers' clocks. All times are offsets from the true time, in seconds.
+/// </summary>
 public sealed class ClusterClockTests
 {
     private const int Month = 30 * 86_400;
@@ -195,7 +197,7 @@ public sealed class ClusterClockTests
 
     private void Follow(int peers) => _clock.Follow("a", [.. Enumerable.Range(0, peers).Select(Peer)]);
 
-    /// <summary>Meets peers that work by their own wall clocks.</summary>
+    /// <summary>Adds peers, and records a reading from each. Each peer's time is still its own wall clock, and is unconfirmed.</summary>
     private void Join(params int[] wallClocks)
     {
         Follow(wallClocks.Length);
@@ -205,7 +207,7 @@ public sealed class ClusterClockTests
         }
     }
 
-    /// <summary>Hears from peers that work by the true time.</summary>
+    /// <summary>Records a reading from each peer, in which it has the given wall clock but reports the true time as confirmed.</summary>
     private void Hear(params int[] wallClocks)
     {
         foreach (var (peer, wallClock) in wallClocks.Index())

@@ -4,7 +4,7 @@ using Coterie.Model.Ids;
 
 namespace Coterie.Cluster.Tests.Consensus;
 
-/// <summary>The orders of SERIAL and LOCAL_SERIAL on one replica.</summary>
+/// <summary>Tests how one replica keeps a partition's two Paxos orders: one for SERIAL, and one for LOCAL_SERIAL.</summary>
 public sealed class PartitionOrdersTests
 {
     private static readonly PartitionOrders Separate = PartitionOrders.Initial.Separated();

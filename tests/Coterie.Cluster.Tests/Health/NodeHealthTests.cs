@@ -147,7 +147,9 @@ public sealed class NodeHealthTests : ILogger
         Assert.Equal((isSick ? Sickness.Starved : Sickness.None, false), Verdict);
     }
 
-    /// <summary>Otherwise an idle node that shares a CPU quota with busy ones would count as the only starved one.</summary>
+    /// <summary>
+    /// If a busy node did not report the delay, an idle node that shares its CPU quota would count as the only starved one.
+    /// </summary>
     [Fact]
     public void A_busy_node_is_not_sick_for_late_timers_but_reports_their_delay()
     {

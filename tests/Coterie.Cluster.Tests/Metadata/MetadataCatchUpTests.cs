@@ -8,7 +8,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Coterie.Cluster.Tests.Metadata;
 
-/// <summary>Node 1 has seen epoch 2 in a message from node 2.</summary>
+/// <summary>Tests how a node fetches missing metadata. Node 1 is at epoch 1, and has seen epoch 2 in a message from node 2.</summary>
 public sealed class MetadataCatchUpTests : IMessenger
 {
     private static readonly NodeInfo[] Nodes = [NodeAt(1), NodeAt(2), NodeAt(3)];
