@@ -6,7 +6,7 @@ using Coterie.Model.Metadata;
 
 namespace Coterie.Coordinator.Tests;
 
-/// <summary>Three machines have the nodes 1 and 2, 3 and 4, and 5 and 6.</summary>
+/// <summary>Tests which nodes are chosen to hold a logged batch. Three machines have the nodes 1 and 2, 3 and 4, and 5 and 6.</summary>
 public sealed class BatchHoldersTests
 {
     private static readonly ClusterMetadata Metadata = ClusterMetadata.Empty with

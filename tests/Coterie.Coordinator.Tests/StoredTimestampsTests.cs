@@ -8,7 +8,10 @@ using static Coterie.Coordinator.Tests.TestRows;
 
 namespace Coterie.Coordinator.Tests;
 
-/// <summary>A write that is stamped below a deletion is lost, so the search for timestamps must find every deletion.</summary>
+/// <summary>
+/// Tests that the search for stored timestamps finds every kind of deletion. A write with a lower timestamp
+/// than a deletion would be lost.
+/// </summary>
 public sealed class StoredTimestampsTests
 {
     private const long DeletedAt = 20;
