@@ -5,7 +5,9 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Coterie.Host.Tests;
 
-/// <summary>An advertised address is not bound, so it may be wrong or belong to another node.</summary>
+/// <summary>
+/// Tests the checks of a node's advertised address. The node does not bind that address, so it may be wrong or belong to another node.
+/// </summary>
 public sealed class AdvertisedAddressTests : IDisposable
 {
     private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("coterie-advertised-");

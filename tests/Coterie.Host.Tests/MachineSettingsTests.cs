@@ -5,7 +5,7 @@ using Coterie.Host.Start;
 
 namespace Coterie.Host.Tests;
 
-/// <summary>The key <c>Nodes</c>: what each node of a machine is configured with.</summary>
+/// <summary>Tests the configuration key <c>Nodes</c>: which settings each node of a machine gets.</summary>
 public sealed class MachineSettingsTests : IDisposable
 {
     private readonly string _data = Directory.CreateTempSubdirectory("coterie-machine-").FullName;
@@ -119,7 +119,10 @@ public sealed class MachineSettingsTests : IDisposable
             + Path.GetFileName(node.AuditFile)
         : string.Join('\n', _problems);
 
-    /// <summary>The node that must be a member first, unless that is this node or another of the machine is one already.</summary>
+    /// <summary>
+    /// Returns the address of the node on this machine that the given node joins beside. That is a neighbour that is already a
+    /// member or, without one, the first node, which may be the given node itself.
+    /// </summary>
     private static string Followed(HostOptions node) => node.Beside.Split(',')[0];
 
     private string Role(int number, params string[] settings) => Read(number, settings) is { } node

@@ -4,7 +4,10 @@ using Coterie.Model.Threading;
 
 namespace Coterie.Host.Tests;
 
-/// <summary>The runtime counts each exception on the thread that throws it, whatever locks that thread holds.</summary>
+/// <summary>
+/// Tests that a counter can be incremented under any lock. The runtime counts each exception on the thread that throws it,
+/// whatever locks that thread holds.
+/// </summary>
 public sealed class MetricsLockTests
 {
     private readonly TrackedLock _component = new();

@@ -3,7 +3,9 @@ using Coterie.Host.Configuration;
 
 namespace Coterie.Host.Tests;
 
-/// <summary>The node is n1. The names "alias" and "n1" resolve to its address, and no others resolve.</summary>
+/// <summary>
+/// Tests how a node reads its lists of peers. The node is n1. The names "alias" and "n1" resolve to its address, and no others resolve.
+/// </summary>
 public sealed class PeerListsTests
 {
     [Theory]

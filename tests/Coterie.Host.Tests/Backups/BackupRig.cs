@@ -12,7 +12,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Coterie.Host.Tests.Backups;
 
-/// <summary>Runs one node's steps of backups on made-up table files. A file's number decides its content.</summary>
+/// <summary>Runs one node's backup steps on made-up table files. A file's number determines its content.</summary>
 internal sealed class BackupRig : IDisposable
 {
     public const int FileBytes = 40_000;

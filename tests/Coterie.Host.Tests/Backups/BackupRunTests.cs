@@ -12,7 +12,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Coterie.Host.Tests.Backups;
 
-/// <summary>The coordinator of a backup, with three members whose steps fail or hang.</summary>
+/// <summary>Tests the coordinator of a backup, with three members whose steps fail or hang.</summary>
 public sealed class BackupRunTests
 {
     private static readonly BackupStep Scheduled = new("s3://b", "one", Keep: 1, BackupKind.Scheduled);

@@ -89,7 +89,7 @@ public sealed class ScheduleRulesTests
         var known = new KnownBackups(BackupOptions.Default with { To = rig.Bucket.Address }, rig.Time);
         await ListAsync(known, rig);
 
-        // As on a share that was mounted late.
+        // An older backup of this node appears after the first listing, as on a network share that was mounted late.
         await rig.Catalog.CommitAsync(Manifest("before", rig.Time.GetUtcNow().AddHours(-1), node: rig.NodeId), CancellationToken.None);
         known.Writing("own");
         await rig.BackUpAsync("own", 9, 1);

@@ -4,7 +4,7 @@ using Coterie.Testing;
 
 namespace Coterie.Host.Tests.Backups;
 
-/// <summary>The schedule of a real node, with a directory.</summary>
+/// <summary>Tests the scheduled backups of a real node to a directory.</summary>
 public sealed class ScheduleTests : IDisposable
 {
     private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("coterie-schedule-");

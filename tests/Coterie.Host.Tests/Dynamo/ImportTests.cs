@@ -143,7 +143,9 @@ public sealed class ImportTests(StoreCluster cluster)
         return run.Progress;
     }
 
-    /// <summary>Advances by an interval at each reading, so that a position is due after every batch.</summary>
+    /// <summary>
+    /// A clock that advances by the import's interval at each reading, so that the import records its position after every batch.
+    /// </summary>
     private sealed class HastyTime(Action read) : TimeProvider
     {
         private long _now;

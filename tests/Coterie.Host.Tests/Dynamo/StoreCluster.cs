@@ -15,10 +15,13 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Coterie.Host.Tests.Dynamo;
 
-/// <summary>Three nodes with real files, authentication and a directory for backups. Requests bypass HTTP, and use single quotes.</summary>
+/// <summary>
+/// A cluster of three nodes with real files, authentication and a directory for backups. Requests bypass HTTP, and their JSON is
+/// written with single quotes.
+/// </summary>
 public sealed class StoreCluster : IAsyncLifetime
 {
-    /// <summary>The key <c>p</c> and <c>c</c>, and a local index on <c>g</c>.</summary>
+    /// <summary>The definition of a table with the partition key <c>p</c>, the sort key <c>c</c>, and a local index on <c>g</c>.</summary>
     public const string Keys = """
         'KeySchema': [{'AttributeName': 'p', 'KeyType': 'HASH'}, {'AttributeName': 'c', 'KeyType': 'RANGE'}],
         'AttributeDefinitions': [{'AttributeName': 'p', 'AttributeType': 'S'}, {'AttributeName': 'c', 'AttributeType': 'N'},
@@ -60,7 +63,7 @@ public sealed class StoreCluster : IAsyncLifetime
         _directory.Delete(recursive: true);
     }
 
-    /// <summary>Stops the last node for the time of an action.</summary>
+    /// <summary>Stops the last node while an action runs.</summary>
     public async Task WithoutLastAsync(Func<Task> action)
     {
         var last = this[Count - 1].Id;

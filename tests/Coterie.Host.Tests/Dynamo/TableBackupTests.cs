@@ -67,7 +67,8 @@ public sealed class TableBackupTests(StoreCluster cluster)
         await UntilActiveAsync("own2");
         Assert.Equal(0, await cluster.CountAsync("own2", maker));
 
-        // A new table of the same name belongs to its creator, and so does a new keyspace.
+        // The role maker creates a new table of the same name, and gets all permissions on the keyspace, as the creator of a new
+        // keyspace would. Neither may give it access to the old table's backup.
         await cluster.AskAsync("DeleteTable", "'TableName': 'wages'");
         await cluster.CreateAsync("wages", kind: "agreed", by: maker);
         await cluster.ChangeAsync(new ChangePermissions(keyspace.Applicable, keyspace, "maker", IsRevoked: false));
@@ -196,7 +197,7 @@ public sealed class TableBackupTests(StoreCluster cluster)
         Assert.Null((await UntilActiveAsync("bare"))["LocalSecondaryIndexes"]);
         Assert.Equal(2, (int)(await cluster.AskAsync("Scan", "'TableName': 'bare', 'ConsistentRead': true"))["Count"]!);
 
-        // A second list reads no part.
+        // A second listing must not read the backup's parts, so it works without their metadata files.
         Array.ForEach(Directory.GetFiles(FolderOf(arn), "metadata", SearchOption.AllDirectories), File.Delete);
         Assert.Single(await ListAsync(Page));
     }
@@ -257,7 +258,9 @@ public sealed class TableBackupTests(StoreCluster cluster)
         return new Login(name, id);
     }
 
-    /// <summary>Leaves what a node leaves that dies right after it has begun a restore.</summary>
+    /// <summary>
+    /// Creates the state that a node leaves if it dies right after beginning a restore: the pin on the backup, and the empty table.
+    /// </summary>
     private async Task BeginRestoreAsync(string arn, string name, NodeId node)
     {
         var (backups, id) = (cluster.Runtime.Tables!, arn.Split('/')[^1]);

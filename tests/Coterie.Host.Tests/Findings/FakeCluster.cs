@@ -11,7 +11,9 @@ internal sealed class FakeCluster
 
     private readonly SortedDictionary<int, StatusReport> _reports = [];
 
-    /// <param name="nodes">The keyspace shop has three copies: on each run of three nodes, if there are more.</param>
+    /// <param name="nodes">
+    /// The number of nodes. The keyspace shop has three copies. With more nodes, each range is on three consecutive ones.
+    /// </param>
     public FakeCluster(int nodes = 3)
     {
         var all = Enumerable.Range(1, nodes).ToArray();
@@ -73,7 +75,7 @@ internal sealed class FakeCluster
     public FakeCluster ChangePeer(int node, Func<PeerReport, PeerReport> change) => ChangeAll(report =>
         report with { Nodes = [.. report.Nodes.Select(peer => peer.Id == $"id{node}" ? change(peer) : peer)] });
 
-    /// <summary>The node's status is missing, although its peers see it alive.</summary>
+    /// <summary>Removes a node's status report, while its peers still see it alive.</summary>
     public FakeCluster Silence(int node)
     {
         _reports.Remove(node);

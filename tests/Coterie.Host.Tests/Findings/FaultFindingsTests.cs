@@ -6,7 +6,7 @@ using Coterie.Host.Admin.Findings;
 
 namespace Coterie.Host.Tests.Findings;
 
-/// <summary>Each fault of a running node, with the nearest state that is still healthy.</summary>
+/// <summary>Tests the finding for each fault of a running node, and that the closest healthy state causes none.</summary>
 public sealed partial class FaultFindingsTests
 {
     [Theory]

@@ -86,7 +86,9 @@ public sealed class LayoutTests
 
     private static IEnumerable<string> AdviceOf(FakeCluster cluster) => cluster.Survey.Advice().Select(static advice => advice.Headline);
 
-    /// <summary>One node in each of the given data centres. Each votes, and has a copy of the keyspace shop.</summary>
+    /// <summary>
+    /// Creates a cluster with one node in each of the given data centres. Each is a voter, and has a copy of the keyspace shop.
+    /// </summary>
     private static FakeCluster Regions(params string[] datacenters)
     {
         var cluster = new FakeCluster(datacenters.Length);

@@ -142,7 +142,7 @@ internal sealed class FakeS3 : IAsyncDisposable
                 : Xml("CommonPrefixes", Xml("Prefix", key))));
     }
 
-    /// <summary>A page has one upload.</summary>
+    /// <summary>Lists the unfinished uploads, one on each page.</summary>
     private Task ListUploadsAsync(HttpContext context)
     {
         var query = context.Request.Query;

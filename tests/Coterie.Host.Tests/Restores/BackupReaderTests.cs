@@ -16,7 +16,8 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Coterie.Host.Tests.Restores;
 
 /// <summary>
-/// Reads three equal parts. Each has ten files with a hundred of the tokens 0 to 999, and one in level 0 that deletes 150 to 549.
+/// Tests reading a backup of three equal parts. In each, ten files hold a hundred of the tokens 0 to 999 each, and one more file,
+/// in level 0, deletes the tokens 150 to 549.
 /// </summary>
 public sealed class BackupReaderTests : IAsyncLifetime
 {

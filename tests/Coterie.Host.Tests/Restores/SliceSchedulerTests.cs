@@ -6,7 +6,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Coterie.Host.Tests.Restores;
 
-/// <summary>Shares three slices among three workers. Each slice has ten rows.</summary>
+/// <summary>Tests how a restore shares three slices among three workers. Each slice has ten rows.</summary>
 public sealed class SliceSchedulerTests
 {
     private static readonly NodeId Second = Members.Id(2);
@@ -125,7 +125,7 @@ public sealed class SliceSchedulerTests
         }
     }
 
-    /// <summary>Advances to the end of each pause at once.</summary>
+    /// <summary>A fake clock that advances to the end of each pause at once.</summary>
     private sealed class PauselessTime : FakeTimeProvider
     {
         public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
