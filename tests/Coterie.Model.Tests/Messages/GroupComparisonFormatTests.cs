@@ -46,7 +46,7 @@ public sealed class GroupComparisonFormatTests
         Assert.Equal(bytes, PageDigest.Read(bytes, Table).ToBytes());
     }
 
-    /// <summary>A pass would never end with the first, and would skip rows with the second.</summary>
+    /// <summary>With the first end key, a pass over the table would never finish. With the second, it would skip rows.</summary>
     [Theory]
     [InlineData("00000007")]
     [InlineData("00000009")]

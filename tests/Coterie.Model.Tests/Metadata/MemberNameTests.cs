@@ -4,7 +4,7 @@ using Coterie.Model.Metadata.Ring;
 
 namespace Coterie.Model.Tests.Metadata;
 
-/// <summary>Nodes 1 to 3 have names, and node 4 has none.</summary>
+/// <summary>Tests the host names of members in the metadata. Nodes 1 to 3 have names, and node 4 has none.</summary>
 public sealed class MemberNameTests
 {
     private static readonly FormCluster Form =

@@ -6,7 +6,7 @@ using Coterie.Model.Schema;
 
 namespace Coterie.Model.Tests.Metadata;
 
-/// <summary>One id never names two feeds. All tables here are created with the same id.</summary>
+/// <summary>Tests that a table id is never used for two feeds. All tables here are created with the same id.</summary>
 public sealed class TableIdTests
 {
     private const string Used = "belongs to another table's feed";

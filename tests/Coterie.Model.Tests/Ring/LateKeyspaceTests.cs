@@ -37,7 +37,10 @@ public sealed class LateKeyspaceTests
         }
     }
 
-    /// <summary>A seventh node joins while another is absent.</summary>
+    /// <summary>
+    /// Returns the metadata after a seventh node has joined while another was absent. The keyspace <c>early</c> is created before
+    /// the join, and <c>late</c> during it.
+    /// </summary>
     private static ClusterMetadata Finished(FormatLevel level, int copies, int absent, bool isCreatedInJointStep)
     {
         var form = new FormCluster(TestSchema.Bootstrap.ClusterId, "test", [.. Tokens.Select(static one => Node(one.Node, one.Token))]);

@@ -15,7 +15,7 @@ public sealed class RandomRingHistoryTests
 {
     private const int NodesMax = 8;
 
-    /// <summary>Node n has the token 100 n.</summary>
+    /// <summary>The tokens of the nodes: node n has the token 100 × n.</summary>
     private static readonly List<Token> Tokens = [.. Enumerable.Range(1, NodesMax + 1).Select(static number => new Token(100 * number))];
 
     [Fact]
