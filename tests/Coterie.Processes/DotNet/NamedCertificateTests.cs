@@ -56,7 +56,7 @@ public sealed class NamedCertificateTests : IDisposable
         Assert.Equal([before[1], before[0]], await MembersByAddressAsync(db));
     }
 
-    /// <summary>Waits until the client is connected to both nodes.</summary>
+    /// <summary>Waits until the client is connected to both nodes, and returns their host ids in the order of their addresses.</summary>
     private static async Task<List<Guid?>> MembersByAddressAsync(CoterieClient db)
     {
         using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(2));

@@ -11,7 +11,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Coterie.Processes.DotNet;
 
-/// <summary>The cache's blocking methods, while this process's thread pool runs nothing at all.</summary>
+/// <summary>Tests that the cache's blocking methods work while this process's thread pool can run nothing at all.</summary>
 [Collection(nameof(Alone))]
 public sealed class StarvedPoolTests
 {

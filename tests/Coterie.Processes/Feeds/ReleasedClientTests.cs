@@ -46,7 +46,7 @@ public sealed class ReleasedClientTests(SharedCluster shared)
     private Task RunAsync(params string[] statements) =>
         shared.Cluster.ExecuteScriptAsync(string.Join(";\n", statements) + ";", TestContext.Current.CancellationToken);
 
-    /// <summary>Runs with whichever client its load context has.</summary>
+    /// <summary>The application under test. It uses whichever version of the client its assembly load context has.</summary>
     private static class Application
     {
         /// <returns>The keys that were handled up to the last one, or the message of a cursor's error.</returns>

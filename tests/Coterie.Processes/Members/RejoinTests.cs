@@ -3,7 +3,7 @@ using Coterie.Processes.Fixtures;
 
 namespace Coterie.Processes.Members;
 
-/// <summary>A supervisor restarts every node that exits, with the same lists of peers.</summary>
+/// <summary>Tests nodes that a supervisor restarts whenever they exit, with unchanged lists of peers.</summary>
 public sealed class RejoinTests : IDisposable
 {
     private readonly TemporaryDirectory _directory = new();

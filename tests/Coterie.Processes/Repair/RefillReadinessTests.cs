@@ -3,7 +3,9 @@ using Coterie.Processes.Fixtures;
 
 namespace Coterie.Processes.Repair;
 
-/// <summary>A rolling restart stops the next node as soon as the previous one is ready, also if that one has lost its disk.</summary>
+/// <summary>
+/// Tests when a node that has lost its disk reports that it is ready. A rolling restart stops the next node as soon as it does.
+/// </summary>
 public sealed class RefillReadinessTests : IDisposable
 {
     private const int Rows = 200;

@@ -77,7 +77,7 @@ public sealed class MachineTests : IDisposable
     [Fact]
     public async Task A_node_that_refuses_to_start_fails_the_service_with_the_code_that_prevents_a_restart()
     {
-        // The first node has been its cluster's only member, and has lost its store. Only the node itself finds that.
+        // The first node was its cluster's only member, and has lost its store. Only the node's own process detects that.
         Directory.CreateDirectory(_machine.DataDirectory);
         File.WriteAllText(Path.Combine(_machine.DataDirectory, "coterie.node"), """{"ClusterName":"test","PeerAddress":""}""");
         File.WriteAllText(Path.Combine(_machine.DataDirectory, "coterie.member"), "");
@@ -94,7 +94,7 @@ public sealed class MachineTests : IDisposable
     {
         await using var service = Start(nodes: 2);
 
-        // The fourth process is frozen, so the second node never answers.
+        // Kill the second node's process three times and freeze the fourth process, so that this node never answers.
         HashSet<string> seen = [];
         PosixSignalNumber[] signals = [PosixSignalNumber.Kill, PosixSignalNumber.Kill, PosixSignalNumber.Kill, PosixSignalNumber.Stop];
         var process = 0;
