@@ -22,7 +22,7 @@ public sealed class BusyExchangeTests : IAsyncDisposable
         _pair.Waiting = () => _pair.Peer.WriteAsync(writes.Skip(lost));
         var leavesRead = 0;
 
-        // Ranges of a few rows are read without waiting.
+        // Count only the reads of large ranges, because ranges of a few rows are read without waiting for writes in flight.
         _pair.Asked = (verb, body) =>
             leavesRead += verb == Verb.RowDifference && RowDifferenceRequest.Read(body).Digests.Length >= 64 ? 1 : 0;
 
