@@ -120,7 +120,9 @@ public sealed class ReadIsolationTests
 
     private (ReplyStatus Status, byte[] Body) ReadHeld() => _replica.ReadRaw(ReplicaFixture.Request(ByKey, ReadRequestHead.Data, Id));
 
-    /// <summary>Gives each timer its own fake clock, since one clock takes quadratic time for many.</summary>
+    /// <summary>
+    /// A time provider whose timers never fire. Each gets its own fake clock, since one clock takes quadratic time for many timers.
+    /// </summary>
     private sealed class StoppedTimers : TimeProvider
     {
         public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>

@@ -9,7 +9,9 @@ using static Coterie.Replica.Tests.Merkle.TreeFixture;
 
 namespace Coterie.Replica.Tests.Merkle;
 
-/// <summary>Leaf hashes follow writes by difference, and stay equal to what a scan of the rows gives.</summary>
+/// <summary>
+/// Tests that writes update the hashes of Merkle leaves incrementally, and that these stay equal to the hashes from a scan.
+/// </summary>
 public sealed class LeafTrackingTests
 {
     private const int Rows = 10_000;
@@ -312,7 +314,10 @@ public sealed class LeafTrackingTests
     }
 
     /// <summary>Removes a row and, like a sweep, supplies its leaf's new hash.</summary>
-    /// <param name="view">The row's leaf. The basis and the new hash both come from it, since a join may replace it at any time.</param>
+    /// <param name="view">
+    /// The row's leaf. The write's precondition and the new hash both come from this one view, since the leaf may be joined
+    /// with a neighbour at any time.
+    /// </param>
     private sealed class Sweep(TreeFixture replica, int id, LeafView view)
         : OptimisticWrite(replica.Leaves, new LeafBasis([(view.Leaf, view.LastBatch)]))
     {

@@ -10,7 +10,10 @@ public sealed class StoreHistoryTests
 {
     private const long Created = 500;
 
-    /// <summary>Start 1 counted from 1,001 to 9,000. Start 2 is running, and has come to 20,000.</summary>
+    /// <summary>
+    /// The history of a store that was started twice. Its count went from 1,001 to 9,000 in the first run. The second run is still
+    /// going on, and has reached 20,000.
+    /// </summary>
     private static readonly StoreHistory History = new StoreHistory(Created, []).Started(1, 1_000).Started(2, 9_000);
 
     [Theory]
