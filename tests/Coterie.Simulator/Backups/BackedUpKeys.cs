@@ -7,7 +7,7 @@ using static Coterie.Simulator.Workloads.RegisterWorkloadOptions;
 namespace Coterie.Simulator.Backups;
 
 /// <summary>
-/// Writes and deletes keys in CQL tables of kinds that the seed chooses. Each has one client, so its writes have a known order.
+/// Writes and deletes keys in CQL tables of kinds that the seed chooses. Each table has one client, so its writes have a known order.
 /// </summary>
 internal sealed class BackedUpKeys
 {

@@ -17,7 +17,7 @@ internal sealed record BackedUpTable(string Name)
 
     public static BackedUpTable Stamped { get; } = new("free.stamped") { Definition = $"{Plain} AND timestamps = 'server'" };
 
-    /// <summary>It is written only at first, so that later backups share its files.</summary>
+    /// <summary>A table that is written only at the start of a run, so that later backups share its files.</summary>
     public static BackedUpTable Still { get; } = new("free.still");
 
     public static IReadOnlyList<BackedUpTable> Others { get; } =
@@ -76,7 +76,7 @@ internal sealed record BackedUpTable(string Name)
         .Replace("$j", $"{key + KeyHistory.Twin}", StringComparison.Ordinal)
         .Replace("$v", $"{value}", StringComparison.Ordinal);
 
-    /// <summary>An add-wins table has a row for each value of a key, and the latest counts.</summary>
+    /// <summary>Reads the value of each key. An add-wins table has a row for each value of a key, and the latest value counts.</summary>
     public Dictionary<long, long> Read(Func<string, CqlAnswer> ask) => IsOneMap
         ? ask($"SELECT m FROM {Name}").Rows.SelectMany(static row => CollectionValue.IntsToTexts(row[0]))
             .ToDictionary(static one => (long)one.Key, static one => long.Parse(one.Value, provider: null))

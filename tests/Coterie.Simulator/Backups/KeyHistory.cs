@@ -8,7 +8,7 @@ internal sealed class KeyHistory(Simulation simulation, string table, bool isCou
 {
     public const int Keys = 12;
 
-    /// <summary>A batch or transaction makes each change to a second key too, which is higher by this much.</summary>
+    /// <summary>The distance from a key to its twin: the second key to which a batch or a transaction makes the same change.</summary>
     public const int Twin = 100;
 
     private readonly List<Change>[] _changes =

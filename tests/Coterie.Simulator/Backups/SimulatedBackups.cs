@@ -7,13 +7,15 @@ namespace Coterie.Simulator.Backups;
 /// <summary>Gives the nodes of a simulated cluster a bucket, and disks for checkpoints.</summary>
 public sealed record SimulatedBackups(SimulatedBucket Bucket)
 {
-    /// <summary>How long the checkpoint of the node with this number may take to begin. Parts are so copied at different times.</summary>
+    /// <summary>
+    /// The longest random delay before a checkpoint, by the node's number. It makes the nodes copy their parts at different times.
+    /// </summary>
     public Func<int, TimeSpan> CheckpointDelayMax { get; init; } = static _ => TimeSpan.FromSeconds(1);
 
-    /// <summary>A further delay of each of the node's checkpoints.</summary>
+    /// <summary>A fixed delay before each checkpoint, by the node's number. It is added to the random delay.</summary>
     public Func<int, TimeSpan> CheckpointDelayMin { get; init; } = static _ => TimeSpan.Zero;
 
-    /// <summary>Called with each step that a node is asked for.</summary>
+    /// <summary>Called with each request to a node for a step of a backup or a restore.</summary>
     public Action<NodeQuestion>? Asked { get; init; }
 
     /// <summary>Wraps the replica that each node backs up, to plant a mistake.</summary>

@@ -10,7 +10,10 @@ internal sealed class DiagnosisWatch(SimulatedCluster cluster, IReadOnlyList<Sim
 {
     private static readonly TimeSpan SampledEvery = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>While only one of the sick node's links is known to be bad, its two ends cannot be told apart.</summary>
+    /// <summary>
+    /// How long the healthy end of a bad link may be reported as sick. While only one of the sick node's links is known to be bad,
+    /// its two ends cannot be told apart.
+    /// </summary>
     private static readonly TimeSpan SharedBlameMax = SickNodeChecker.DetectionTime;
 
     private readonly Sickness[] _reported = new Sickness[victims.Count];
@@ -22,7 +25,8 @@ internal sealed class DiagnosisWatch(SimulatedCluster cluster, IReadOnlyList<Sim
     private TimeSpan? _firstRefusal;
 
     /// <summary>
-    /// When all sick nodes had reported a sickness, or had begun to refuse clients soon after that; null if they have not.
+    /// The time from which the sickness counts as known: when all sick nodes had reported it or, if they began to refuse clients
+    /// soon after that, when they did so. Null if they have not reported it.
     /// </summary>
     /// <remarks>Before a node refuses, it needs its peers' consent, which crosses the same bad links.</remarks>
     public TimeSpan? KnownFrom =>
@@ -37,7 +41,7 @@ internal sealed class DiagnosisWatch(SimulatedCluster cluster, IReadOnlyList<Sim
         }
     }
 
-    /// <summary>Call it once the node has had time to recover.</summary>
+    /// <summary>Returns a line for each wrong or missing diagnosis. Call it once the node has had time to recover.</summary>
     /// <param name="cause">The cause that must be reported. A node with a bad network may be reported as down instead.</param>
     public IEnumerable<string> Check(Sickness cause)
     {

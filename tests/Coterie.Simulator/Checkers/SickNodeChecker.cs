@@ -6,7 +6,10 @@ namespace Coterie.Simulator.Checkers;
 /// <param name="Victims">The names of the nodes on the sick machine.</param>
 public sealed record SickNodeChecker(IReadOnlyList<string> Victims, TimeSpan Began, TimeSpan Ended)
 {
-    /// <summary>How long after the start of a fault requests through other nodes may fail, unless they are plain.</summary>
+    /// <summary>
+    /// How long after the start of a fault requests through other nodes may fail. Plain leaderless reads and
+    /// writes must not fail even then.
+    /// </summary>
     public static readonly TimeSpan DetectionTime = TimeSpan.FromSeconds(5);
 
     /// <summary>How long after the end of its fault a node may refuse requests.</summary>
@@ -14,10 +17,12 @@ public sealed record SickNodeChecker(IReadOnlyList<string> Victims, TimeSpan Beg
 
     private const int TimesShown = 6;
 
-    /// <summary>A class of requests waits for the sick node if most of them take longer than this.</summary>
+    /// <summary>A class of requests counts as delayed by the sick node if most of its requests take longer than this.</summary>
     private static readonly TimeSpan Slow = TimeSpan.FromSeconds(1);
 
-    /// <summary>When the node knew of its sickness, if that may take longer than <see cref="DetectionTime"/>.</summary>
+    /// <summary>
+    /// When the node detected its sickness. It is set for faults whose detection may take longer than <see cref="DetectionTime"/>.
+    /// </summary>
     public TimeSpan KnownFrom { get; init; }
 
     /// <summary>Returns a line for each broken rule and class of request, with the times of sending since the fault began.</summary>

@@ -6,7 +6,7 @@ using Coterie.Simulator.Kernel;
 namespace Coterie.Simulator.Faults;
 
 /// <summary>Gives the nodes of one machine one lasting fault, and ends it.</summary>
-/// <param name="size">The clock step, disk delay or longest pause. Null draws one.</param>
+/// <param name="size">The clock step, disk delay or longest pause. Null chooses it at random.</param>
 internal sealed class NodeSickness(SimulatedCluster cluster, List<SimulatedNode> victims, SicknessKind kind, TimeSpan? size)
 {
     private const int MildLossMax = 10;
@@ -76,7 +76,7 @@ internal sealed class NodeSickness(SimulatedCluster cluster, List<SimulatedNode>
         }
     }
 
-    /// <summary>Returns between once and twice one of the sizes.</summary>
+    /// <summary>Returns the fault's given size or, without one, a random time between once and twice one of these sizes.</summary>
     private TimeSpan Draw(TimeSpan[] sizes) => size ?? (sizes[_random.Next(sizes.Length)] * (1 + _random.NextDouble()));
 
     private List<(IPAddress Victim, IPAddress Peer)> LinksTo(SimulatedNode[] peers) =>

@@ -5,7 +5,9 @@ using Coterie.Model.Wire;
 
 namespace Coterie.Simulator.Mistakes;
 
-/// <summary>Planted mistakes in deciding whether an exchange may be early.</summary>
+/// <summary>
+/// Planted mistakes in deciding whether an anti-entropy exchange may be early, which means that it uses the minimum grace period.
+/// </summary>
 public static class BacklogMistakes
 {
     /// <summary>Members report no hints and no logged batches.</summary>

@@ -9,8 +9,8 @@ namespace Coterie.Simulator.Mistakes;
 /// <summary>Makes anti-entropy exchanges arrive as from a node whose clock is weeks ahead.</summary>
 /// <param name="movesHorizon">Whether an exchange's horizon is in the future, instead of its floor.</param>
 /// <param name="areTrusted">
-/// Planted mistake: the receiver checks an exchange against the sender's time. Its clock is ahead until it has replied, so the nodes must
-/// follow their <see cref="Runs.OwnClocks"/>.
+/// Planted mistake: the receiver checks an exchange against the sender's time. This is simulated by setting the receiver's clock
+/// ahead until it has replied, so the nodes must run with <see cref="Runs.OwnClocks"/>.
 /// </param>
 public sealed class FutureExchanges(bool movesHorizon, bool areTrusted)
 {

@@ -10,8 +10,8 @@ using Coterie.Simulator.Workloads;
 namespace Coterie.Simulator.Runs;
 
 /// <summary>
-/// Named members restart at each other's addresses while DNS lags, lose their disks, and are replaced while they still run. Each name must
-/// keep its identity, and the clients' registers their guarantee.
+/// Members with host names restart at each other's addresses while DNS lags, lose their disks, and are replaced while they still
+/// run. Each name must keep its identity, and the clients' registers must keep their consistency guarantee.
 /// </summary>
 public sealed record AddressRun : ClusterRun
 {

@@ -102,7 +102,7 @@ public sealed record BackupRestoreRun : ClusterRun
         report.Wrong ??= Restore(cluster, keys, items, began, random, report);
     }
 
-    /// <summary>Any of these may fail. None changes the rows that are checked.</summary>
+    /// <summary>Returns the schema changes of one phase. Any of them may fail, and none changes the rows that are checked.</summary>
     private static string[] SchemaChanges(int phase) =>
     [
         $"CREATE KEYSPACE tenant{phase} WITH replication = {Replication.Three}",
@@ -119,7 +119,10 @@ public sealed record BackupRestoreRun : ClusterRun
     private static SimulatedProcess NewClient(SimulatedCluster cluster) =>
         new SimulatedMachine(cluster.Simulation, "admin", 200, IPAddress.Parse("10.0.9.1"), new SimulatedClock()).Start();
 
-    /// <summary>Starts a restore beside the backups and purges. It may fail, and brings only rows that the table has anyway.</summary>
+    /// <summary>
+    /// Starts a restore of the table that no longer changes, while backups and purges run. It may fail, and it restores only rows
+    /// that the table has anyway.
+    /// </summary>
     private void ReplaceStillTable(SimulatedCluster cluster, long began, SeededRandom random)
     {
         var name = Times.Complete.FindLast(one => Times.Began[one] > began + BackedUpKeys.StillAfter.Ticks);
@@ -132,7 +135,8 @@ public sealed record BackupRestoreRun : ClusterRun
 
     private bool HasCompleteBackupSince(long began) => Times.Complete.Exists(name => Times.Began[name] > began);
 
-    /// <param name="since">Earlier backups may lack the tables.</param>
+    /// <summary>Restores complete backups into a new cluster. Returns the first violation, or null.</summary>
+    /// <param name="since">Only backups that began after this time are restored, since earlier ones may lack the tables.</param>
     private string? Restore(
         SimulatedCluster source, BackedUpKeys keys, BackedUpItems items, long since, SeededRandom random, RunReport report)
     {
@@ -206,7 +210,10 @@ public sealed record BackupRestoreRun : ClusterRun
         return first.Progress is { Done: true, Failure: null } ? null : target.Nodes[0].Restore(BackupCommands.All(name)).Failure;
     }
 
-    /// <summary>The new cluster's clocks are behind the backup, and its writes must still replace the restored rows.</summary>
+    /// <summary>
+    /// Deletes the restored rows of the table with node-assigned timestamps, and reports a violation if any remain. The new
+    /// cluster's clocks are behind the backup, but its writes must still replace the restored rows.
+    /// </summary>
     private static string? HiddenWrite(Func<string, CqlAnswer> ask)
     {
         foreach (var key in BackedUpTable.Stamped.Read(ask).Keys)

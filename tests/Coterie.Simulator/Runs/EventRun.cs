@@ -5,7 +5,8 @@ using Coterie.Simulator.Workloads;
 namespace Coterie.Simulator.Runs;
 
 /// <summary>
-/// Services append events under faults. Versions are dense, each acknowledged event is there once, and the projection agrees.
+/// Services append events under faults. Versions must have no gaps, each acknowledged event must be stored once, and the projection
+/// must agree with the streams.
 /// </summary>
 public sealed record EventRun : ClusterRun
 {

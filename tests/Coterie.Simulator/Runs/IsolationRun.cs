@@ -39,8 +39,8 @@ public sealed record IsolationRun : ClusterRun
     public string Limit { get; init; } = "";
 
     /// <summary>
-    /// Read repair copies rows, not batches. Under faults it can bring a version to a replica that later gets its predecessor without the
-    /// deletion. A read may then find both, but must still never find none.
+    /// Whether the table has read repair. That copies rows, not batches, so under faults it can bring a version to a replica that
+    /// later gets the previous version without its deletion. A read may then find both, but must still find at least one.
     /// </summary>
     public bool RepairsOnRead { get; init; }
 
@@ -105,7 +105,10 @@ public sealed record IsolationRun : ClusterRun
     private string Inserting(string tag, int number) =>
         $"INSERT INTO sim.notes (note, tag, number, is_current) VALUES (1, {tag}, {number}, true) {Using(number)}";
 
-    /// <summary>Deletes a version or, for every other one where reads filter, only makes it fail the filter.</summary>
+    /// <summary>
+    /// Returns the statement that retires a version by deleting it. Where reads filter by <c>is_current</c>, every second version
+    /// is instead updated so that it fails the filter.
+    /// </summary>
     private string Retiring(string tag, int number) => !IsAddWins && Restriction == Filtered.Restriction && number % 2 == 0
         ? $"UPDATE sim.notes {Using(number)} SET is_current = false WHERE note = 1 AND tag = {tag}"
         : $"DELETE FROM sim.notes {Using(number)} WHERE note = 1 AND tag = {tag}";

@@ -13,7 +13,10 @@ public sealed record RegionRun : ClusterRun
 {
     private static readonly int[][] Layouts = [[3, 3, 1], [3, 3], [2, 2, 1], [3, 2, 2]];
 
-    /// <summary>Long enough for the voters to be spread, and for tiebreakers to give up leading.</summary>
+    /// <summary>
+    /// How long the cluster runs without a fault: long enough for the voters to be spread over the regions, and for tiebreakers to
+    /// hand over their Raft leadership.
+    /// </summary>
     private static readonly TimeSpan HealthySpan = TimeSpan.FromSeconds(8);
 
     public RegionRun()

@@ -10,7 +10,7 @@ namespace Coterie.Simulator.Runs;
 /// <summary>One machine has one lasting fault while every kind of request runs. It must do no more harm than a dead node.</summary>
 public sealed record SickNodeRun : ClusterRun
 {
-    /// <summary>How long requests run at least before the fault, and after the recovery from it.</summary>
+    /// <summary>The least time for which requests run before the fault, and again after the recovery from it.</summary>
     private static readonly TimeSpan HealthySpan = TimeSpan.FromSeconds(4);
 
     public SickNodeRun()
@@ -35,10 +35,10 @@ public sealed record SickNodeRun : ClusterRun
         }
         select entry;
 
-    /// <summary>The sickness. Null draws one.</summary>
+    /// <summary>The sickness. Null chooses it at random.</summary>
     public SicknessKind? Kind { get; init; }
 
-    /// <summary>The clock step, disk delay or longest pause. Null draws one.</summary>
+    /// <summary>The clock step, disk delay or longest pause. Null chooses it at random.</summary>
     public TimeSpan? Size { get; init; }
 
     /// <summary>Chooses the sick node. If null, it is a Raft leader for odd seeds, and any node for even ones.</summary>
@@ -71,7 +71,8 @@ public sealed record SickNodeRun : ClusterRun
         cluster.Probes.Hit($"sickness: {kind}");
         var diagnosis = new DiagnosisWatch(cluster, victims, sickness.Affected);
 
-        // Schema changes mostly start late. A node that cannot store a new epoch stops answering, which hides the harm of a slow disk.
+        // For three seeds in four, schema changes start only halfway through the fault. A node that cannot store a new epoch stops
+        // answering, which would hide the harm of a slow disk.
         workload.ChangesSchema = simulation.Seed % 4 == 0;
         diagnosis.RunFor(Span / 2);
         workload.ChangesSchema = true;

@@ -4,7 +4,10 @@ using Coterie.Simulator.Faults;
 
 namespace Coterie.Simulator.Runs;
 
-/// <summary>A run whose workload can also share a cluster with others. The sharing run then provides the cluster and the faults.</summary>
+/// <summary>
+/// A run whose workload can also share a cluster with other workloads. The run that combines them then provides
+/// the cluster and the faults.
+/// </summary>
 public abstract record WorkloadRun : ClusterRun
 {
     /// <summary>Creates the workload's tables and starts its clients.</summary>

@@ -12,19 +12,23 @@ internal sealed class Features(SwarmPlan plan, SeededRandom random)
 {
     private const int Clients = 3;
 
-    /// <summary>The network of the last register workload. The other workloads have fixed ones below it.</summary>
+    /// <summary>
+    /// The third byte of the client addresses of the latest register workload. The other workloads use fixed, lower values.
+    /// </summary>
     private byte _network = 40;
 
     private Replication Replication =>
         new(plan.Copies, plan.DatacentersWithCopies, MindsRacks: plan.Datacenters > 1 || plan.Has(Layout.SeveralRacks));
 
-    /// <summary>Runs with sweeps are several times as long, so their clients pause longer.</summary>
+    /// <summary>The pause between a client's requests. It is longer in runs with sweeps, which last several times as long.</summary>
     private TimeSpan ThinkTime => TimeSpan.FromMilliseconds(plan.Has(Feature.SweptRows) ? 1200 : 250);
 
     /// <summary>The numbers of the data centres in which clients sit.</summary>
     private int[] Sites => SitesAmong(plan.Datacenters);
 
-    /// <summary>The sites of clients that use local levels, which cannot be met in a data centre without replicas.</summary>
+    /// <summary>
+    /// The data centres of the clients that use local levels. Such levels cannot be met in a data centre without replicas.
+    /// </summary>
     private int[] LocalSites => SitesAmong(plan.DatacentersWithCopies);
 
     public IEnumerable<PlacedWorkload> Of(Feature feature) => feature switch
@@ -128,7 +132,10 @@ internal sealed class Features(SwarmPlan plan, SeededRandom random)
         Workload = workload with { Timestamps = TimestampSource.Agreement, ConditionalShare = 1 },
     };
 
-    /// <summary>Each data centre has its own rows in the same partitions, and is checked against its own order.</summary>
+    /// <summary>
+    /// Creates the LOCAL_SERIAL workload of one data centre. Each data centre has its own rows in the same partitions, and is
+    /// checked against its own order.
+    /// </summary>
     private PaxosRun LocalPaxos(int site) => Paxos(Levels(Feature.LocalSerial, LocalQuorum, LocalSerial) with
     {
         SerialConsistency = LocalSerial,
@@ -141,7 +148,10 @@ internal sealed class Features(SwarmPlan plan, SeededRandom random)
     /// <summary>Writes at SERIAL to further rows of the partitions of <see cref="LocalPaxos"/>.</summary>
     private PaxosRun PaxosBesideLocalOrders() => Paxos(Levels(Feature.LocalSerial, Quorum, Serial) with { RowPrefix = "all/", Keys = 1 });
 
-    /// <summary>A part that was written at ONE is lost with that replica's disk, which tears its batch.</summary>
+    /// <summary>
+    /// Chooses the consistency level of batches. It is never ONE if the plan's faults can lose such writes: a batch's write that
+    /// only one replica has is lost with that replica's disk, which leaves the batch partly applied.
+    /// </summary>
     private ushort LevelOfBatches() => Exclusions.Allow(Feature.WritesAtOne, plan.Faults.Cast<Enum>()) && random.Chance(0.5) ? One : Quorum;
 
     private ItemRun Items(TableMode mode) => new()

@@ -1,6 +1,9 @@
 namespace Coterie.Simulator.Swarm;
 
-/// <summary>Counts the runs that have met each pair. A fault must have been injected, and a feature must have been served.</summary>
+/// <summary>
+/// Counts the runs that have covered each pair. A fault counts only if it was injected, and a feature only if some
+/// of its requests succeeded.
+/// </summary>
 public sealed class PairCoverage
 {
     private readonly Dictionary<Pair, int> _runs = [];
@@ -21,7 +24,10 @@ public sealed class PairCoverage
         }
     }
 
-    /// <summary>A line for each feature and fault, with the partners that it met or did not meet, whichever are fewer.</summary>
+    /// <summary>
+    /// Returns a line for each feature and fault. It lists the traits with which that one was covered, or those with which it was
+    /// not, whichever are fewer.
+    /// </summary>
     public IEnumerable<string> Describe() =>
         from pair in Possible
         group pair.Other by pair.One into partners

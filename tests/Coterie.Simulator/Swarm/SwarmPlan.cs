@@ -66,7 +66,7 @@ public sealed class SwarmPlan
             _traits.Add(Layout.DatacenterWithoutCopies);
         }
 
-        // Each further data centre makes three copies in each less likely, because large clusters take long to simulate.
+        // With more data centres, three copies in each are less likely, because large clusters take long to simulate.
         AddOneOf([Layout.OneCopy, Layout.OneCopy, Layout.TwoCopies, .. Enumerable.Repeat(Layout.ThreeCopies, 4 / Datacenters)]);
         AddOneOf(Layout.OneRack, Layout.SeveralRacks);
         AddOneOf(Layout.ClientsInOneDatacenter, Layout.ClientsEverywhere, Layout.ClientsEverywhere);
@@ -74,7 +74,10 @@ public sealed class SwarmPlan
         AddOneOf(Layout.WithoutHints, Layout.WithHints, Layout.WithHints, Layout.WithHints);
     }
 
-    /// <summary>Enough nodes for the copies, if they are assigned to data centres in turn. Often more, so that some can leave.</summary>
+    /// <summary>
+    /// Chooses the number of nodes. There are enough for the copies if nodes are assigned to data centres in turn, and often
+    /// more, so that some can leave.
+    /// </summary>
     private int ChooseNodes()
     {
         var least = Math.Max(2 * Datacenters, ((Copies - 1) * Datacenters) + DatacentersWithCopies);
@@ -95,7 +98,9 @@ public sealed class SwarmPlan
         }
     }
 
-    /// <summary>Some seeds have few kinds of fault, each of which then comes often. Others have many, which then overlap.</summary>
+    /// <summary>
+    /// Chooses the kinds of fault. Some seeds get few kinds, each of which then occurs often. Others get many, which then overlap.
+    /// </summary>
     private void ChooseFaults()
     {
         var share = 0.15 + (0.45 * _random.NextDouble());
@@ -106,7 +111,7 @@ public sealed class SwarmPlan
                 FaultKind.Leave => 0.6,
                 FaultKind.InterruptedLeave => 0.5,
 
-                // Many features exclude these, and the loss rule often forbids them.
+                // These get a higher chance, because many features exclude them, and LossRule often forbids them during a run.
                 FaultKind.OldDisk => 0.8,
                 FaultKind.LoseStore or FaultKind.Remove => 0.5,
                 _ => share,

@@ -63,7 +63,8 @@ public sealed record SwarmRun : ClusterRun
         faults.RunFor(Span);
         faults.HealAll();
 
-        // Moves and recoveries often end only now, and some mistakes show in the writes after them. But those writes can hide others.
+        // Usually let the clients go on after healing. Moves and recoveries often end only now, and some mistakes show in the
+        // writes after them. But those writes can hide other mistakes, so some runs omit them.
         if (random.Chance(0.7))
         {
             cluster.AwaitServing(HealLimit);
@@ -79,7 +80,8 @@ public sealed record SwarmRun : ClusterRun
         cluster.AwaitServing(HealLimit);
         if (faults.Injected.Contains(FaultKind.OldDisk) || faults.Injected.Contains(FaultKind.Remove))
         {
-            // A node that came back may have acknowledged writes at ONE until it met a peer. Its disk counts as lost only now.
+            // Count one more lost disk. A node that came back with an old disk, or after its removal, may have acknowledged writes
+            // at ONE until it reached a peer, so its disk counts as lost only now.
             cluster.DisksLost++;
         }
 
@@ -113,7 +115,10 @@ public sealed record SwarmRun : ClusterRun
         return met;
     }
 
-    /// <summary>Sets all clocks to one time, ahead of the fastest. Its transactions would otherwise take minutes to be overdue.</summary>
+    /// <summary>
+    /// Sets all clocks to the same time, ahead of the fastest clock. Transactions that were begun by that clock would otherwise
+    /// take minutes to become overdue.
+    /// </summary>
     private static void CorrectClocks(SimulatedCluster cluster)
     {
         foreach (var node in cluster.Nodes)

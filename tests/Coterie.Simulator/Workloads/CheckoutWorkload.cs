@@ -20,8 +20,8 @@ public enum CheckoutMistake
 }
 
 /// <summary>
-/// Devices use one customer's <see cref="CartStore"/> at ONE. They check out stale views, repeat each other's ids with other views, and
-/// crash during checkouts. Each line has a product of its own, which identifies it.
+/// Simulates devices that share one customer's <see cref="CartStore"/> at ONE. They check out stale views of the cart, reuse each
+/// other's order ids with different views, and crash during checkouts. Each line has a different product, which identifies it.
 /// </summary>
 public sealed class CheckoutWorkload(SimulatedCluster cluster, CheckoutMistake mistake)
 {

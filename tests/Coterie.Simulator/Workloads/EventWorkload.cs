@@ -109,7 +109,10 @@ public sealed class EventWorkload(SimulatedCluster cluster, bool isLeaderBased, 
         await SubscriptionOf(_supervisor).CreateTablesAsync();
     }
 
-    /// <summary>The store checks that versions have no gaps. SERIAL completes a pending proposal.</summary>
+    /// <summary>
+    /// Reads the events of all streams at SERIAL, which completes any pending proposal. The event store itself checks
+    /// that versions have no gaps.
+    /// </summary>
     private async Task<List<StoredEvent<int>>> ReadAllAsync()
     {
         var stored = new List<StoredEvent<int>>();

@@ -25,6 +25,7 @@ internal sealed class FeedSwitch(FeedHistory history, string table, int shards)
 
     public void Succeeded() => _successes++;
 
+    /// <summary>Describes a break that is missing before or after the record; null if none is missing.</summary>
     /// <param name="period">The period in which the record's write began and was acknowledged.</param>
     public string? Violation(FeedRecord record, int period) =>
         period > 0 && !(history.BreakAfter(record.FeedShard, _ends[period - 1][record.FeedShard]) < record.FeedSeq)

@@ -16,7 +16,7 @@ public sealed class ProjectionWorkload
     private const int Writers = 4;
     private const int Followers = 2;
 
-    /// <summary>Short, so that a client soon goes on to a node that answers.</summary>
+    /// <summary>The timeout of a request. It is short, so that a client soon goes on to a node that answers.</summary>
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(1);
 
     private readonly HashSet<int> _found = [];

@@ -13,7 +13,7 @@ internal sealed class RecordingClient
     private const string Overloaded = "1001";
     private const string IsBootstrapping = "1002";
 
-    /// <summary>Longer than the timeouts of a node, so that the node's own error is recorded.</summary>
+    /// <summary>The timeout of a request. It is longer than a node's timeouts, so that the node's own error is recorded.</summary>
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(12);
 
     private static readonly RequestClass Setup = new("setup");
@@ -58,7 +58,7 @@ internal sealed class RecordingClient
         return nodes[Random.Next(nodes.Count)];
     }
 
-    /// <summary>Ends the acting in one data centre, so that the final checks may use all nodes and levels.</summary>
+    /// <summary>Lifts the restriction to one data centre, so that the final checks may use all nodes and levels.</summary>
     public void LeaveDatacenter() => Datacenter = null;
 
     public Task PauseAsync(TimeSpan span) => Task.Delay(span, Process.Time);

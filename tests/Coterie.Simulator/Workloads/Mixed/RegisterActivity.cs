@@ -13,10 +13,12 @@ internal abstract class RegisterActivity(RecordingClient client, string name) : 
     /// <summary>The lifetime of values that must be gone at the end of the run.</summary>
     public static readonly TimeSpan ShortLife = TimeSpan.FromSeconds(8);
 
-    /// <summary>The third write of a key deletes it. The first two store the values 1 and 2.</summary>
+    /// <summary>The number of the write that deletes a key. The first two writes store the values 1 and 2.</summary>
     protected const int Deletion = 3;
 
-    /// <summary>Longer than the difference between healthy clocks, so that the later write must win.</summary>
+    /// <summary>
+    /// The pause between two writes of a key. It exceeds the difference between healthy clocks, so the later write must win.
+    /// </summary>
     private static readonly TimeSpan WritesApart = TimeSpan.FromMilliseconds(300);
 
     private readonly List<List<RegisterOperation>> _histories = [];
@@ -50,7 +52,7 @@ internal abstract class RegisterActivity(RecordingClient client, string name) : 
             await Task.WhenAll(concurrentRead, RecordReadAsync(key, TimeSpan.Zero), client.PauseAsync(WritesApart));
             if (outcome != CqlOutcome.Ok)
             {
-                // A write with an unknown outcome could be applied after the next one.
+                // Stop writing this key: a write with an unknown outcome could be applied after the next one.
                 return;
             }
         }
@@ -146,7 +148,8 @@ internal abstract class RegisterActivity(RecordingClient client, string name) : 
         var values = await ReadAsync(key);
         var mayHaveExpired = WritesOf(key).Any(write => client.Now - new TimeSpan(write.Invoked) > Life / 2);
 
-        // A stale read that finds nothing may precede the first write as well as follow the deletion.
+        // Where stale reads are allowed, an empty result is not recorded: it could show the state before the first write as well as
+        // the state after the deletion.
         if (values is not null && !mayHaveExpired && (Rule != RegisterRule.Real || values.ContainsKey(key)))
         {
             _histories[key - 1].Add(ReadOf(key, values, sent));

@@ -16,7 +16,10 @@ internal sealed class TombstoneActivity(RecordingClient client, string keyspace)
 
     private const string Table = "swept";
 
-    /// <summary>A leaderless sweep needs exchanges between all replicas, which the fault may have prevented.</summary>
+    /// <summary>
+    /// How long the check waits for the sweep. A leaderless sweep needs exchanges between all replicas, which the
+    /// fault may have prevented.
+    /// </summary>
     private static readonly TimeSpan SweepWait = TimeSpan.FromMinutes(1);
 
     private static readonly int[] Kept = [0, 2, 4, 6, 8, 10];
