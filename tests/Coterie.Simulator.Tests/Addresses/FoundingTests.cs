@@ -12,7 +12,10 @@ public sealed class FoundingTests
 
     private static readonly SimulatedClusterOptions Named = new() { HasNames = true, Configure = Hurried.Members };
 
-    /// <summary>Includes the minute after which the remaining members take over from a majority of voters that lost their votes.</summary>
+    /// <summary>
+    /// The time allowed for a recovery. It includes the minute that the remaining members wait before they take over from a
+    /// majority of voters that lost their votes.
+    /// </summary>
     private static readonly TimeSpan RecoveryLimit = TimeSpan.FromMinutes(3);
 
     [Fact]
@@ -66,7 +69,7 @@ public sealed class FoundingTests
     [InlineData(true)]
     public void Emptied_founders_form_a_second_cluster_only_if_they_ask_no_further_node(bool isPlanted)
     {
-        // The configuration grows with the cluster. A founder restarts with it, and at a new address.
+        // The configuration lists more nodes as the cluster grows. A founder gets the longer list when it restarts at a new address.
         var options = Named with
         {
             Configure = node => Hurried.Members(node) with

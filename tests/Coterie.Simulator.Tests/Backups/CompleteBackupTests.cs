@@ -69,7 +69,9 @@ public sealed class CompleteBackupTests
         });
     }
 
-    /// <summary>A restore reads a leader-based range from the latest part. Here that is of a follower whose disk is slow.</summary>
+    /// <summary>
+    /// A restore reads a leader-based range from the part that was copied last. Here that part comes from a follower whose disk is slow.
+    /// </summary>
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
@@ -100,7 +102,10 @@ public sealed class CompleteBackupTests
         });
     }
 
-    /// <summary>The third node missed a delete, and is copied first. The others may then not sweep it before they are copied.</summary>
+    /// <summary>
+    /// The third node missed a delete, and its store is copied first. The other nodes must then not sweep the tombstone
+    /// before their stores are copied.
+    /// </summary>
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
@@ -224,7 +229,8 @@ public sealed class CompleteBackupTests
     });
 
     /// <summary>
-    /// One part has lost the file of <c>s.y</c>. Another has no rows of that table, so its scan opens the file of <c>s.z</c>.
+    /// One part's file of <c>s.y</c> is damaged. Another part has no rows of that table, so a scan of the table opens that part's
+    /// file of <c>s.z</c>, which is damaged too.
     /// </summary>
     [Fact]
     public void Damage_to_the_next_file_that_a_scan_opens_counts_for_verification_too() =>

@@ -102,7 +102,10 @@ public sealed class RestoredTableTests
         Assert.Equal(["two"], script.CompleteBackups());
     });
 
-    /// <summary>Level 10 keeps the marker in the comment. Here it is set again, so all rows are written twice.</summary>
+    /// <summary>
+    /// Format level 10 keeps the restore marker in the table's comment. The test sets it again after a finished restore, so the
+    /// resumed restore writes all rows a second time.
+    /// </summary>
     [Fact]
     public void A_table_that_was_marked_below_level_11_stays_writable_and_is_resumed() =>
         Run(Level10, static (script, _) =>
@@ -176,7 +179,7 @@ public sealed class RestoredTableTests
             Assert.Single(script.Cluster.Newest.Roles["reader"].Grants);
         });
 
-    /// <summary>Restores <c>s.t</c>, whose files are all damaged, and <c>s.z</c>.</summary>
+    /// <summary>Runs a restore of <c>s.t</c> and <c>s.z</c> that fails, because all files of <c>s.t</c> are damaged.</summary>
     private static void BreakOff(Script script, SimulatedBucket bucket)
     {
         script.Wait(5);

@@ -67,7 +67,8 @@ public sealed class LinkTests
             Assert.Contains("replicas differ", DivergenceAfterOneReplicaWasCutOff(script), StringComparison.Ordinal));
 
     /// <summary>
-    /// Nodes take no processor time here, so the rate without a delay is no measure. <c>bench/regions</c> has that ratio.
+    /// The test checks an absolute rate. Simulated nodes take no processor time, so a comparison with the rate over a link without
+    /// delay would mean nothing. <c>bench/regions</c> measures that ratio.
     /// </summary>
     [Fact]
     public void Hints_reach_all_far_replicas_at_thousands_a_second() => Script.Run(WithoutRepair, static script =>
@@ -147,7 +148,10 @@ public sealed class LinkTests
     private static long RowsRepaired(Script script) =>
         script.Cluster.Nodes.Sum(static node => node.Node!.Counters.Trees.RowsRepaired.Value);
 
-    /// <summary>Writes while one far replica is silent and not yet known to be down. For some tokens, it is the relay.</summary>
+    /// <summary>
+    /// Writes while one far replica is cut off but not yet known to be down. For some tokens, that replica is the relay. Then heals
+    /// the network, and describes how the replicas differ; null if they do not.
+    /// </summary>
     private static string? DivergenceAfterOneReplicaWasCutOff(Script script)
     {
         script.CreateTable();
@@ -156,7 +160,7 @@ public sealed class LinkTests
         script.WriteLocally(Inserts(Enumerable.Range(0, 30), "v"), batchSize: 1);
         Assert.InRange((script.Now - began).TotalSeconds, 0, 0.5);
 
-        // Otherwise the bytes that the cut has held back would arrive.
+        // Wait before healing, or the writes that the cut has held back would still be delivered.
         script.Wait(20);
         script.Heal();
         Assert.True(script.Cluster.AwaitHandedOff(Script.Limit));

@@ -9,7 +9,8 @@ using static Coterie.Simulator.Workloads.ItemRequests;
 namespace Coterie.Simulator.Tests.Datacenters;
 
 /// <summary>
-/// DynamoDB tables that decide in each data centre. The first has most of the nodes, so only it confirms the time in a cut.
+/// Tests DynamoDB tables whose conditions are decided within each data centre. The first data centre has most of the nodes, so only
+/// there can a majority confirm the time while the link is cut.
 /// </summary>
 public sealed class RegionalTableTests
 {

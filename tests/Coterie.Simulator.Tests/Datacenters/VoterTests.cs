@@ -6,7 +6,7 @@ using Coterie.Simulator.Tests.Runs;
 
 namespace Coterie.Simulator.Tests.Datacenters;
 
-/// <summary>Where the metadata's voters and the leaders of Raft groups are.</summary>
+/// <summary>Tests in which data centres the metadata's voters and the leaders of Raft groups are placed.</summary>
 public sealed class VoterTests
 {
     private const string NewTable = "CREATE TABLE s.later (k int PRIMARY KEY)";

@@ -12,7 +12,10 @@ using static Coterie.Simulator.Workloads.RegisterWorkloadOptions;
 
 namespace Coterie.Simulator.Tests.Deletes;
 
-/// <summary>Tables with a default TTL of one day. Time passes in jumps of all clocks, with 100 seconds of work after each.</summary>
+/// <summary>
+/// Tests early sweeps of tables with a default TTL of one day. Time passes in jumps of all clocks, and the nodes run for
+/// 100 seconds after each jump.
+/// </summary>
 public sealed class EarlySweepTests(ITestOutputHelper output)
 {
     private const string Events = "(k bigint PRIMARY KEY, v bigint, tags set<int>) WITH default_time_to_live = 86400";
@@ -231,7 +234,10 @@ public sealed class EarlySweepTests(ITestOutputHelper output)
         Work(script, 100);
     }
 
-    /// <summary>Keeps writing one entry. An idle table is compared by the monotonic clock, which the jumps do not move.</summary>
+    /// <summary>
+    /// Runs the cluster while repeatedly writing one entry. The comparisons of an idle table are scheduled by the monotonic clock,
+    /// which the jumps do not move.
+    /// </summary>
     private static void Work(Script script, int seconds)
     {
         for (var passed = 0; passed < seconds; passed += 20)
@@ -241,7 +247,7 @@ public sealed class EarlySweepTests(ITestOutputHelper output)
         }
     }
 
-    /// <summary>The number of the table's entries in the fullest store, without the one of <see cref="Work"/>.</summary>
+    /// <summary>The most entries of the table that any node stores, not counting the entry that <see cref="Work"/> writes.</summary>
     private static int Stored(Script script, string table) => script.Cluster.Nodes.Max(node => Stored(node, table));
 
     private static int Stored(SimulatedNode node, string table)

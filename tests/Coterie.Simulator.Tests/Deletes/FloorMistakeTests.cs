@@ -7,7 +7,7 @@ using static Coterie.Simulator.Workloads.RegisterWorkloadOptions;
 
 namespace Coterie.Simulator.Tests.Deletes;
 
-/// <summary>Each script does harm with its planted mistake, and none without it.</summary>
+/// <summary>Tests planted mistakes in the handling of floors. Each script does harm with its mistake, and none without it.</summary>
 public sealed class FloorMistakeTests
 {
     private const string FloorAhead = "coterie reset-floors";

@@ -11,7 +11,7 @@ using Coterie.Simulator.Workloads;
 
 namespace Coterie.Simulator.Tests.Deletes;
 
-/// <summary>The way back after clocks were a month ahead.</summary>
+/// <summary>Tests how a reset of the floors recovers a cluster whose clocks were a month ahead.</summary>
 public sealed class FloorResetTests
 {
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(5);
@@ -122,7 +122,10 @@ public sealed class FloorResetTests
             Cluster.Simulation.RunFor(ResetFloors.Delay + TimeSpan.FromSeconds(1));
         }
 
-        /// <summary>Uses ballots, node-assigned timestamps, a counter's sums and a Raft log's timestamps.</summary>
+        /// <summary>
+        /// Makes one write of each kind that depends on the clock: with a Paxos ballot, with a node-assigned timestamp, to a
+        /// counter, and through a Raft log.
+        /// </summary>
         public void WriteEveryKind(SimulatedNode node, int value)
         {
             Insist(node, $"UPDATE l.t SET v = {value} WHERE k = 4 IF v != {value}");

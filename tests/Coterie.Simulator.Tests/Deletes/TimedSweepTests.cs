@@ -14,7 +14,7 @@ using static Coterie.Simulator.Workloads.RegisterWorkloadOptions;
 
 namespace Coterie.Simulator.Tests.Deletes;
 
-/// <summary>Tables with <c>max_ttl</c>, while replicas are away. Days pass in jumps of all clocks.</summary>
+/// <summary>Tests the sweeps of tables with <c>max_ttl</c> while replicas are away. Days pass in jumps of all clocks.</summary>
 public sealed class TimedSweepTests(ITestOutputHelper output)
 {
     private const string Columns = "(k bigint PRIMARY KEY, v bigint)";
@@ -89,7 +89,8 @@ public sealed class TimedSweepTests(ITestOutputHelper output)
                 Assert.Equal(live, script.Longs("SELECT v FROM s.t", All).Order());
             }
 
-            // A TTL of an odd number of hours never ends close to a read, and the longest one ends just before a read.
+            // Updates or deletes random rows. Reads come at even hours, so a TTL of an odd number of hours never ends close to a
+            // read, and the longest TTL, of 24 hours, ends just before a read.
             void Change(int node)
             {
                 foreach (var k in Enumerable.Range(0, Keys).Where(_ => random.Next(3) == 0))
@@ -172,7 +173,9 @@ public sealed class TimedSweepTests(ITestOutputHelper output)
         Assert.Equal([6], script.Longs("SELECT newest FROM s.t_feed_shards"));
     });
 
-    /// <summary>The second replica refuses the write as too old, and no exchange with the third can vouch for it.</summary>
+    /// <summary>
+    /// The second replica refuses the write as too old. The third is down, so no exchange can show that it has the write.
+    /// </summary>
     [Fact]
     public void A_write_whose_row_has_expired_gets_its_record() => Script.Run(Options with { HintWindow = TimeSpan.Zero }, script =>
     {
@@ -310,7 +313,7 @@ public sealed class TimedSweepTests(ITestOutputHelper output)
         void Insert(int from) => script.Must([.. Enumerable.Range(from, 20).Select(static k => $"INSERT INTO s.t (k, v) VALUES ({k}, 7)")]);
     });
 
-    /// <summary>Moves all clocks, and lets the nodes work. The total is the given time.</summary>
+    /// <summary>Advances all clocks by the given time: by a jump, and then by running the cluster for the last seconds.</summary>
     private static void Pass(Script script, TimeSpan time, int seconds)
     {
         foreach (var node in script.Cluster.Nodes)

@@ -21,7 +21,9 @@ public sealed class FeedRollbackTests
         Configure = static options => options with { Formats = options.Formats with { RaiseAfter = TimeSpan.FromSeconds(1) } },
     };
 
-    /// <summary>The snapshot is used twice, and the second time must also refuse the cursors from after the first.</summary>
+    /// <summary>
+    /// The cluster is rolled back to the snapshot twice. The second rollback must also invalidate the cursors from after the first.
+    /// </summary>
     [Theory]
     [InlineData("eventual")]
     [InlineData("global")]
@@ -39,7 +41,9 @@ public sealed class FeedRollbackTests
         }
     });
 
-    /// <summary>The snapshots of 0.11.0 have this mistake.</summary>
+    /// <summary>
+    /// The planted mistake is a store that is not marked as coming from a snapshot. The snapshots of 0.11.0 lack that mark.
+    /// </summary>
     [Fact]
     public void A_snapshot_without_its_mark_lets_a_cursor_skip_records() => Script.Run(new(), static script =>
     {

@@ -18,7 +18,9 @@ using static Coterie.Simulator.Workloads.RegisterWorkloadOptions;
 
 namespace Coterie.Simulator.Tests.Feeds;
 
-/// <summary>A feed and its table have the same writes. Each story with a planted mistake shows that it can tell the difference.</summary>
+/// <summary>
+/// Tests that a feed and its table have the same writes. The cases with a planted mistake show that the tests can detect a difference.
+/// </summary>
 public sealed class FeedRowTests
 {
     private const string Table = "CREATE TABLE k.t (p bigint PRIMARY KEY) WITH feed = {'shards': 1}";
@@ -197,8 +199,8 @@ public sealed class FeedRowTests
         });
 
     /// <summary>
-    /// After a move's last comparisons, a failed write reaches only the first node. A read copies its rows, but not their pending rows. The
-    /// first node then gives up some of them.
+    /// Runs a move in which, after the last comparisons, a failed write reaches only the first node. A read copies the write's rows
+    /// to other replicas, but not their pending rows. The first node then gives up the ranges of some of those rows.
     /// </summary>
     private static void WriteInLastStep(bool isMistaken, int nodes, Action<Script> move, Action<Script> finish)
     {

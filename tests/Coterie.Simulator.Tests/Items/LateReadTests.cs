@@ -8,8 +8,8 @@ using Coterie.Storage;
 namespace Coterie.Simulator.Tests.Items;
 
 /// <summary>
-/// A node that is short of memory and CPU time pauses for seconds to collect garbage, and all its queued reads then time out together.
-/// They have had no effect, so they are put off like the reads that it refuses.
+/// Tests that reads that time out are answered as throttled, like those that a node refuses, since they have had no effect. A node
+/// that is short of memory and CPU time pauses for seconds to collect garbage, and all its queued reads then time out together.
 /// </summary>
 public sealed class LateReadTests
 {
@@ -51,7 +51,7 @@ public sealed class LateReadTests
         Assert.Equal(DynamoException.ThrottlingType, table.Ask("BatchGetItem", Batch).Error);
     }
 
-    /// <summary>The read waits in the pool's queue until its deadline has passed.</summary>
+    /// <summary>Sends a read that waits in the read pool's queue until its deadline has passed.</summary>
     private static DynamoReply AskDuringPause(string operation, string members)
     {
         var table = new OneTable(TableMode.Global, new() { Nodes = 1 });

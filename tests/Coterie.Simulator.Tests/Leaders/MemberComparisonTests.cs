@@ -66,7 +66,10 @@ public sealed class MemberComparisonTests
             Assert.Equal([Right], script.Longs(Select));
         });
 
-    /// <summary>The member is caught up and preferred, so only its report keeps the leader from handing over to it.</summary>
+    /// <summary>
+    /// The member is caught up and is the preferred leader. So only its report that it needs a refill keeps the
+    /// leader from handing over to it.
+    /// </summary>
     [Fact]
     public void A_member_is_not_handed_the_leadership_until_it_is_refilled() => Script.Run(new(), static script =>
     {
@@ -171,7 +174,9 @@ public sealed class MemberComparisonTests
         Assert.Empty(Repair(script));
     });
 
-    /// <summary>Members hash their current rows instead of the snapshot. It shows that a false alarm fails a workload.</summary>
+    /// <summary>
+    /// The planted mistake makes members hash their current rows instead of a snapshot. The test shows that a false alarm fails a run.
+    /// </summary>
     [Fact]
     public void A_comparison_at_different_log_indexes_is_found()
     {

@@ -7,7 +7,7 @@ using Coterie.Simulator.Workloads;
 
 namespace Coterie.Simulator.Tests.Leaders;
 
-/// <summary>Starts Raft members from earlier copies of their disks, in the ways that do not count as old disks.</summary>
+/// <summary>Tests Raft members that start from earlier copies of their disks, in the cases that are not detected as old disks.</summary>
 public sealed class RolledBackMemberTests
 {
     [Fact]
@@ -61,8 +61,13 @@ public sealed class RolledBackMemberTests
         Assert.Single(script.Longs("SELECT k FROM d.t WHERE k = 1000"));
     });
 
-    /// <summary>Takes all nodes back to snapshots, of which the third is the latest. Starts the first two.</summary>
-    /// <param name="elections">How often the leader is cut off between the snapshots, so that the first two nodes use terms again.</param>
+    /// <summary>
+    /// Rolls all three nodes back to snapshots, of which the third node's is the latest. Then starts the first two nodes.
+    /// </summary>
+    /// <param name="elections">
+    /// How often the leader is cut off between the snapshots. Each time begins a Raft term, whose number the first two nodes can
+    /// use again after the rollback.
+    /// </param>
     private static void RollBack(Script script, int elections)
     {
         var nodes = script.Cluster.Nodes;
@@ -77,7 +82,7 @@ public sealed class RolledBackMemberTests
 
         Insert(script, 1, 40);
 
-        // The sweep of the first tombstone stores the applied index.
+        // Wait for the sweep of the first tombstone, which stores the applied index.
         script.Wait(45 - (10 * elections));
         copies.Add(nodes[2].CopyDisk());
         foreach (var (node, copy) in nodes.Zip(copies))

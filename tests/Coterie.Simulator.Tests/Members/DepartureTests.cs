@@ -13,7 +13,8 @@ public sealed class DepartureTests
 {
     private const int Keys = 20;
 
-    // Indexes of the only nodes in two data centres. The leaving one has no replicas. The other two nodes are near.
+    // The indexes of two nodes that are each alone in a data centre. The leaving node holds no replicas. The other two nodes
+    // share the first data centre.
     private const int Far = 1;
     private const int Leaving = 2;
 
@@ -142,7 +143,7 @@ public sealed class DepartureTests
         script.Await(() => !script.Cluster.Newest.Ring.Leaving.IsEmpty);
         leaving.Crash(silent: false);
 
-        // The ring needs the full node's vote.
+        // Give the far node disk space for a while, because the change of the ring needs its vote.
         far.Disk.NoSpace = false;
         script.Wait(30);
         far.Disk.NoSpace = true;

@@ -6,7 +6,10 @@ using Coterie.Simulator.Workloads;
 
 namespace Coterie.Simulator.Tests.Members;
 
-/// <summary>A move needs a comparison for each table, replica group and peer, and each takes several round trips.</summary>
+/// <summary>
+/// Tests the duration of a move between distant data centres. It needs a comparison for each table, replica group and peer, and
+/// each comparison takes several round trips.
+/// </summary>
 public sealed class FarMoveTests
 {
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(30);
@@ -35,7 +38,7 @@ public sealed class FarMoveTests
 
         cluster.AwaitServing(Limit);
 
-        // Virtual time. It is 16 seconds, and 37 if far comparisons run one at a time.
+        // In virtual time, the join takes 16 seconds. It takes 37 if comparisons with far nodes run one at a time.
         Assert.InRange((cluster.Simulation.Now - began).TotalSeconds, 1, 24);
 
         void Must(string statement) => Assert.Equal(

@@ -128,7 +128,10 @@ public sealed class MachineTests
         }
     }
 
-    /// <summary>Waits until nothing has moved for a while, since Raft groups follow the ring in several steps.</summary>
+    /// <summary>
+    /// Asserts that the three replicas of each range, and the three voters, are on different machines. It first waits until the
+    /// metadata has stopped changing, since Raft groups follow the ring in several steps.
+    /// </summary>
     private static void AssertApart(Script script)
     {
         ClusterMetadata metadata;

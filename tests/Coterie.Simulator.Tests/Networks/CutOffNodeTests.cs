@@ -136,7 +136,7 @@ public sealed class CutOffNodeTests
         Assert.Equal(CqlOutcome.Unavailable, script.AskOnce("SELECT key FROM system.local", Apart, Serial).Outcome);
     });
 
-    /// <summary>The others are a majority, and would go on to say that the table does not exist.</summary>
+    /// <summary>The other nodes are a majority. After an acknowledgement, they would still answer that the table does not exist.</summary>
     [Fact]
     public void A_change_that_only_its_proposer_has_applied_is_not_acknowledged() => Script.Run(new(), static script =>
     {

@@ -27,7 +27,7 @@ public sealed class FarNodesTests
         Assert.NotNull(HarmOf(script));
     });
 
-    /// <summary>How the readers of a row harm its conditional writes; null if they do not.</summary>
+    /// <summary>Describes how the readers of a row fail or slow down its conditional writes; null if they do not.</summary>
     private static string? HarmOf(Script script)
     {
         var (simulation, nodes, reads) = (script.Cluster.Simulation, script.Cluster.Nodes, 0);
@@ -37,7 +37,7 @@ public sealed class FarNodesTests
         script.Wait(5);
         var client = new SimulatedMachine(simulation, "readers", 101, new IPAddress([10, 0, 1, 2]), new SimulatedClock()).Start();
 
-        // Both times are of one row, because the distance to the replica that queues a row's writes depends on its key.
+        // Both measurements use the same row, because the distance to the replica that queues a row's writes depends on its key.
         var failures = new List<string>();
         var withoutReaders = TimeOfWrites();
         Assert.Empty(failures);

@@ -96,7 +96,7 @@ public sealed class UnavailableTests
                 return test._report(await base.WriteAsync(request));
             }
 
-            // End after the writes that were let through.
+            // Fail only after the writes that were let through have ended.
             await Task.Delay(TimeSpan.FromMilliseconds(200), Time);
             return new WriteOutcome(Unavailable, null);
         }

@@ -38,7 +38,10 @@ public sealed class SerialLevelChangeTests
             Assert.Equal(0, CountAppliedTwice(script, Serial, partitions: 1, away: 2, crashing: 0, remaining: 1));
         });
 
-    /// <summary>The replicas separate their orders at different moments, between which commits arrive.</summary>
+    /// <summary>
+    /// Each replica splits its Paxos state into a SERIAL and a LOCAL_SERIAL order at a different moment, and commits
+    /// arrive between those moments.
+    /// </summary>
     [Fact]
     public void Writes_during_the_addition_of_a_data_centre_do_not_undo_the_first_local_write() =>
         Script.Run(new() { Nodes = 6, Datacenters = 2, HintWindow = TimeSpan.Zero }, static script =>
@@ -102,7 +105,10 @@ public sealed class SerialLevelChangeTests
         Assert.True(script.Cluster.AwaitPaxos(Script.Limit));
     }
 
-    /// <summary>Starts a client in the first data centre for row 100 of each partition. Returns the action that stops them.</summary>
+    /// <summary>
+    /// Starts a client for each partition, which keeps writing its row 100 through the first data centre. Returns the
+    /// action that stops the clients.
+    /// </summary>
     private static Action KeepWriting(Script script, ushort level, int partitions, TimeSpan pause = default)
     {
         var machine = new SimulatedMachine(script.Cluster.Simulation, "busy", 101, IPAddress.Parse("10.0.1.2"), new SimulatedClock());
@@ -128,8 +134,8 @@ public sealed class SerialLevelChangeTests
     }
 
     /// <summary>
-    /// Decides a write in each partition while one replica is away, and crashes the only one that has the commit. Then repeats the
-    /// writes with the other two.
+    /// Decides a conditional write in each partition while one replica is away, and crashes the only replica that has the commit.
+    /// Then repeats the writes with the other two replicas, and returns how many were applied again.
     /// </summary>
     private static int CountAppliedTwice(Script script, ushort level, int partitions, int away, int crashing, int remaining)
     {

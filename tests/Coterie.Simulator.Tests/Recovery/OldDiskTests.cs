@@ -5,10 +5,12 @@ using static Coterie.Simulator.Tests.Recovery.LossSteps;
 
 namespace Coterie.Simulator.Tests.Recovery;
 
-/// <summary>Disks that a takeover has given up come back.</summary>
+/// <summary>Tests nodes that return with the disks that a takeover has given up as lost.</summary>
 public sealed class OldDiskTests
 {
-    /// <summary>Witnesses would notice the old disk too, and so hide whether the takeover has shut it out.</summary>
+    /// <summary>
+    /// Options that turn witnesses off. They would notice the old disk too, and so hide whether the takeover has shut it out.
+    /// </summary>
     private static readonly SimulatedClusterOptions WithoutWitnesses = new() { Configure = Hurried.Members, NoticesOldDisks = false };
 
     [Theory]
@@ -21,7 +23,7 @@ public sealed class OldDiskTests
         script.TakeOver();
         script.ExpectRebuilt(Below(Initial));
 
-        // Any recovered member shuts it out, not only the survivor.
+        // Stop the survivor, to show that any recovered member refuses the old disk.
         script.Cluster.Nodes[0].Crash(silent: false);
         node.StartWith(disks[0]);
         script.Wait(5);

@@ -19,7 +19,7 @@ public sealed class RecoveredFeatureTests
         script.Empty(1, 2);
         Assert.Equal(["g.t"], script.TakeOver().Feeds);
 
-        // The survivor's shard ends at 2, so without a break a reader at 5 would skip three of these.
+        // The survivor's shard ends at record 2. Without a break, a reader at cursor 5 would skip three of the new records.
         var newest = script.Longs("SELECT newest FROM g.t_feed_shards")[0];
         script.Insert(200, 205);
         script.Wait(5);

@@ -84,11 +84,11 @@ public sealed class RestoredDiskTests
         script.Must(new CqlRequest(Increment, All), node: 2);
         var copy = node.CopyDisk();
 
-        // A node that has just started has measured no replicas, and so counts the increment itself.
+        // Restart the node so that it counts the increment itself: it has then measured no other replica's latency.
         Restart(script, node);
         script.Must(new CqlRequest(Increment, All), node: 2);
 
-        // Repair would bring the node's own sum back before the next increment.
+        // Block repair, which would bring the node's own sum back before the next increment.
         Refuse(script, Verb.TreeBegin);
         GoBack(node, copy);
         script.Await(() => node.IsServing);
@@ -342,7 +342,7 @@ public sealed class RestoredDiskTests
         var (away, node) = (script.Cluster.Nodes[1], script.Cluster.Nodes[2]);
         away.Crash(silent: false);
 
-        // The new store's time of creation is before the lost one's.
+        // Set the clock back, so that the new store seems to have been created before the lost one.
         node.LoseStore();
         node.Machine.Clock.Offset -= TimeSpan.FromMinutes(5);
         node.Start();

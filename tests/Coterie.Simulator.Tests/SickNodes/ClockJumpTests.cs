@@ -9,7 +9,10 @@ using static Coterie.Simulator.Workloads.RegisterWorkloadOptions;
 
 namespace Coterie.Simulator.Tests.SickNodes;
 
-/// <summary>Each cluster starts with a row that lives for a week, one that lives for a year, and a dropped table.</summary>
+/// <summary>
+/// Tests jumps of the nodes' clocks. Each cluster starts with a row that lives for a week, one that lives for a
+/// year, and a dropped table.
+/// </summary>
 public sealed class ClockJumpTests
 {
     private const int Week = 7;

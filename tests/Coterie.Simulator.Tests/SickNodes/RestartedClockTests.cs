@@ -7,8 +7,8 @@ namespace Coterie.Simulator.Tests.SickNodes;
 public sealed class RestartedClockTests
 {
     /// <summary>
-    /// After a crash, a hybrid clock starts at its ceiling. Peers that adopted that time would only count up from it until it arrives,
-    /// and the one with more writes would win.
+    /// After a crash, a hybrid clock starts at its ceiling, which is in the future. If the peers adopted that time, each would only
+    /// count up from it until the wall clock caught up. The peer that had made more writes would then win, and not the last one.
     /// </summary>
     [Fact]
     public void While_a_crashed_node_restarts_the_last_write_through_the_others_wins() => Script.Run(new(), static script =>
@@ -27,7 +27,10 @@ public sealed class RestartedClockTests
         }
     });
 
-    /// <summary>The peers refuse the node's first handshakes, and their refusals carry the time. A reset could overtake them.</summary>
+    /// <summary>
+    /// The peers refuse the node's first handshakes, and their refusals carry the time. A reset of the
+    /// connection could discard a refusal.
+    /// </summary>
     [Fact]
     public void A_node_with_a_wrong_clock_learns_the_time_before_it_serves() => Script.Run(new(), static script =>
     {

@@ -23,7 +23,10 @@ public sealed class SickNodeTests
     public void A_leader_with_short_pauses_hands_over() =>
         new SickNodeRun { Kind = SicknessKind.SlowProcessor, Size = TimeSpan.FromMilliseconds(150) }.MustHold(4);
 
-    /// <summary>In the cheaper tiers, <see cref="SickNodeMistakeTests"/> runs clock steps and slow syncs without its mistakes.</summary>
+    /// <summary>
+    /// These cases run only in the long tier. In the cheaper tiers, <see cref="SickNodeMistakeTests"/> covers clock steps and slow
+    /// syncs, since it also runs them without a planted mistake.
+    /// </summary>
     [Theory]
     [Long]
     [InlineData(SicknessKind.Dead)]

@@ -5,7 +5,10 @@ using Coterie.Simulator.Tests.Runs;
 
 namespace Coterie.Simulator.Tests.Swarm;
 
-/// <summary>The swarm finds the ways in which version 0.11.0 lost writes. Only the seeds that choose the named traits are tried.</summary>
+/// <summary>
+/// Tests that swarm runs find the ways in which version 0.11.0 lost writes. Each test tries only the seeds whose plans have the
+/// features, faults and layouts that it names.
+/// </summary>
 public sealed class SwarmMistakeTests
 {
     [Fact]
