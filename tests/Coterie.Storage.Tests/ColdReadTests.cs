@@ -5,7 +5,7 @@ using Coterie.Storage.Rocks;
 
 namespace Coterie.Storage.Tests;
 
-/// <summary>A store whose indexes and filters are several times as large as its block cache.</summary>
+/// <summary>Tests reads from a store whose indexes and filters are several times as large as its block cache.</summary>
 public sealed class ColdReadTests : IAsyncLifetime
 {
     private const int Rows = 200_000;

@@ -2,7 +2,7 @@ using Coterie.Contracts;
 
 namespace Coterie.Storage.Tests;
 
-/// <summary>RocksDB's own error blames the manifest if the properties of a table file are out of order.</summary>
+/// <summary>Tests that errors name the table file whose properties are out of order. RocksDB's own error blames the manifest.</summary>
 public sealed class DamagedPropertiesTests
 {
     [Fact]
@@ -22,7 +22,8 @@ public sealed class DamagedPropertiesTests
         {
             var bytes = await File.ReadAllBytesAsync(file, TestContext.Current.CancellationToken);
 
-            // The length of the column family's name precedes the end of its key.
+            // Damage the length of the property that holds the column family's name. It is stored just before the last
+            // part of the property's key.
             bytes[bytes.AsSpan().IndexOf("nametrees"u8) - 1] ^= 2;
             await File.WriteAllBytesAsync(file, bytes, TestContext.Current.CancellationToken);
 

@@ -3,7 +3,10 @@ using Coterie.Storage.Rocks;
 
 namespace Coterie.Storage.Tests;
 
-/// <summary>Large batches of settled rows, which become table files. The merge function concatenates, so it shows every operand.</summary>
+/// <summary>
+/// Tests that large batches of rows that are copied from another replica are ingested as table files. The merge function
+/// concatenates its operands, so a read shows each of them.
+/// </summary>
 public sealed class IngestionTests : IAsyncDisposable
 {
     private const int Rows = 100;

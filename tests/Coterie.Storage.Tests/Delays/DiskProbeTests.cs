@@ -3,7 +3,7 @@ using Coterie.Storage.Rocks;
 
 namespace Coterie.Storage.Tests.Delays;
 
-/// <summary>The read with which the RocksDB engine measures its disk.</summary>
+/// <summary>Tests the read with which the RocksDB engine measures its disk.</summary>
 public sealed class DiskProbeTests
 {
     private const string ThreadCounters = "/proc/thread-self/io";
