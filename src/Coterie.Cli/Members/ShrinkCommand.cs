@@ -16,7 +16,7 @@ internal static class ShrinkCommand
 
     public static Command Create()
     {
-        var contact = new AdminContact();
+        var contact = new AdminContact { IsAboutContact = static _ => true };
         var to = new Option<int>("--to")
         {
             Description = "Members 0 to N-1 stay. Only members that are named like the contact node are affected",

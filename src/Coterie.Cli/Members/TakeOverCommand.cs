@@ -81,6 +81,7 @@ internal static class TakeOverCommand
             }
 
             Console.WriteLine(string.Join(Environment.NewLine, TakeOverLosses.Of(asked, status.Nodes, gone, datacenter)));
+            StillRunning(status, gone).ToList().ForEach(Console.WriteLine);
             if (await Removal.ConfirmAsync(isConfirmed, "Continue without them?") is { } exitCode)
             {
                 return exitCode;
@@ -96,6 +97,16 @@ internal static class TakeOverCommand
             return await Removal.RefuseAsync(refusal.Reason, ExitCodes.Failure);
         }
     }
+
+    /// <summary>
+    /// Warns of members that seem down only because connections to them fail. It is no refusal, because a proxy or another cluster's node
+    /// at a dead member's address looks the same.
+    /// </summary>
+    private static IEnumerable<string> StillRunning(StatusReport status, List<PeerReport> gone) =>
+        from node in gone
+        join one in status.ConnectFailures ?? [] on node.Id equals one.Node
+        where one.IsFromPeer
+        select $"WARNING: {node.Label} seems to be running: {one.Detail}. If so, mend that instead, and nothing is lost";
 
     /// <summary>False if the contact node's version or the cluster's format level can take over only the metadata.</summary>
     private static async Task<bool> RestartsGroupsAsync(AdminClient client, IPEndPoint contact, CancellationToken cancellationToken)

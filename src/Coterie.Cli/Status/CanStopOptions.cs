@@ -91,23 +91,16 @@ internal sealed class CanStopOptions(Option<bool> machine)
         // If no node is named, check the contact node's whole machine. The user is then about to stop the service, which runs
         // all nodes of that machine.
         var stopped = (chosen.Count > 0 ? chosen : Machines.Of(peers, own).Prepend(own)).DistinctBy(static peer => peer.Id).ToList();
-        return Print(stopped, await ReasonsAsync(survey, stopped, tryConnections), json);
-    }
-
-    private static async Task<IReadOnlyList<Finding>> ReasonsAsync(
-        ClusterSurvey survey, List<PeerReport> stopped, Func<PeerReport, Task<NewConnectionsReport?>> tryConnections)
-    {
         var members = survey.MembersOf(stopped.Select(static peer => peer.Id));
-        if (StopCheck.Of(survey, members) is [_, ..] reasons)
+        var reasons = StopCheck.Of(survey, members);
+
+        // A contact node of version 0.11.0 or older, which reports no version, cannot forward the check of new connections.
+        if (reasons.Count == 0 && survey.ById[contact].Report?.Version is not null)
         {
-            return reasons;
+            reasons = await ReconnectCheck.RunAsync(survey, members, member => tryConnections(member.Peer));
         }
 
-        // Versions up to 0.11.0 report no version, and cannot try connections.
-        var able = members.Where(static member => member is { IsUp: true, Report.Version: not null });
-        var tried = await Task.WhenAll(
-            able.Select(async member => StopCheck.OfNewConnections(survey, member, await tryConnections(member.Peer))));
-        return [.. tried.SelectMany(static findings => findings)];
+        return Print(stopped, reasons, json);
     }
 
     /// <summary>The nodes that a name stands for: one node, or all nodes of a machine. Empty if it is unknown.</summary>

@@ -18,7 +18,7 @@ internal static class EqualityTable
         ResultTable.Write(
             ResultTable.CreateConsole(!Console.IsOutputRedirected),
             [("table", false), ("replicas known to be equal", false)],
-            [.. tables.Select(table => new[] { $"{table.Keyspace}.{table.Table}", Describe(table, silent.Count > 0) })]);
+            [.. tables.Select(static table => new[] { $"{table.Keyspace}.{table.Table}", Describe(table) })]);
         if (silent.Count > 0)
         {
             Console.WriteLine($"These times leave out the comparisons made by nodes that do not answer: {string.Join(", ", silent)}");
@@ -33,10 +33,9 @@ internal static class EqualityTable
         }
     }
 
-    internal static string Describe(TableEquality table, bool areNodesSilent) =>
+    private static string Describe(TableEquality table) =>
         table.SecondsSinceEqual is { } seconds ? $"{Duration.Describe(TimeSpan.FromSeconds(seconds))} ago"
-        : table is { Pairs: 0, IsReplicated: true } ? (areNodesSilent ? "unknown while nodes do not answer" : "not compared yet")
-        : table.Pairs == 0 ? "one copy: nothing to compare"
+        : table.WhyNoPairs is { } reason ? reason
         : table.PairsNeverEqual == table.Pairs ? "not since the nodes started"
         : $"only {table.Pairs - table.PairsNeverEqual} of {table.Pairs} pairs of replicas so far";
 }

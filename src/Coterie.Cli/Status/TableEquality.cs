@@ -10,8 +10,8 @@ namespace Coterie.Cli.Status;
 internal sealed record TableEquality(
     string Keyspace, string Table, double? SecondsSinceEqual, int Pairs, int PairsNeverEqual, IReadOnlyList<PairFailure> Failures)
 {
-    /// <inheritdoc cref="TablePairs.IsReplicated"/>
-    public bool IsReplicated { get; init; }
+    /// <inheritdoc cref="TablePairs.WhyNoPairs"/>
+    public string? WhyNoPairs { get; init; }
 
     public static IReadOnlyList<TableEquality> Of(IReadOnlyList<NodeView> views, Func<PeerReport, string> nameOf)
     {
@@ -28,7 +28,7 @@ internal sealed record TableEquality(
                    table.NeverEqual,
                    [.. table.Failed.Select(one => new PairFailure(one.By, names.GetValueOrDefault(one.Pair.Peer, one.Pair.Peer), TablePairs.Named(one.Pair.Failure!, names)))])
                {
-                   IsReplicated = table.IsReplicated,
+                   WhyNoPairs = table.WhyNoPairs,
                },
         ];
     }

@@ -55,15 +55,19 @@ public sealed record ConnectFailure(ConnectFailureKind Kind, string Detail)
     };
 
     /// <summary>Describes a handshake that either side has refused.</summary>
-    internal static ConnectFailure Of(HandshakeRefusal refusal, in Handshake ours, in Handshake theirs) => refusal switch
+    internal static ConnectFailure Of(HandshakeRefusal refusal, in Handshake ours, in Handshake theirs, NodeId? expected) => refusal switch
     {
         HandshakeRefusal.WrongCluster =>
             new(ConnectFailureKind.OtherCluster, $"a node of another cluster ({theirs.ClusterId}) answers at its address"),
+        _ when expected is { } peer && peer != theirs.NodeId => OtherNode(theirs),
         HandshakeRefusal.Version => new(ConnectFailureKind.Version, DescribeVersions(ours, theirs)),
         HandshakeRefusal.ClockSkew => new(ConnectFailureKind.Clock, DescribeSkew(Handshake.Skew(ours, theirs))),
         HandshakeRefusal.Full => new(ConnectFailureKind.Closed, "it has too many connections"),
-        _ => new(ConnectFailureKind.OtherNode, $"a node with another id ({theirs.NodeId}) answers at its address"),
+        _ => OtherNode(theirs),
     };
+
+    private static ConnectFailure OtherNode(in Handshake theirs) =>
+        new(ConnectFailureKind.OtherNode, $"a node with another id ({theirs.NodeId}) answers at its address");
 
     private static string DescribeVersions(in Handshake ours, in Handshake theirs) => theirs.Reads < ours.Speaks
         ? $"its version is too old: it reads format levels up to {theirs.Reads}, and the cluster uses {ours.Speaks}"

@@ -36,7 +36,7 @@ internal static class ConnectionProbe
             var refusal = theirs.Refusal != HandshakeRefusal.None
                 ? theirs.Refusal
                 : Handshake.Judge(ours, theirs, expected, context.Options.ClockSkewMax);
-            return (IsNode: true, refusal == HandshakeRefusal.None ? null : ConnectFailure.Of(refusal, ours, theirs));
+            return (IsNode: true, refusal == HandshakeRefusal.None ? null : ConnectFailure.Of(refusal, ours, theirs, expected));
         }
         catch (Exception e) when (e is IOException or OperationCanceledException or MalformedDataException)
         {

@@ -213,7 +213,7 @@ internal sealed class PeerSession(TransportContext context, PeerLink link, IPEnd
 
         if (refusal != HandshakeRefusal.None)
         {
-            Failure = ConnectFailure.Of(refusal, ours, theirs);
+            Failure = ConnectFailure.Of(refusal, ours, theirs, link.Expected);
             link.Refused(refusal, side, ours, theirs);
             context.CheckReadable(ours, theirs);
             return refusal;

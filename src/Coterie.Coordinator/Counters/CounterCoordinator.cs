@@ -11,7 +11,7 @@ using Coterie.Model.Pooling;
 
 namespace Coterie.Coordinator.Counters;
 
-/// <summary>Sends a counter increment to one replica (<see cref="CountHandler"/>): this node if it is a replica, else the fastest one.</summary>
+/// <summary>Sends a counter increment to one replica (<see cref="CountHandler"/>): the fastest, which is usually this node if it is a replica.</summary>
 /// <remarks>Another replica is tried only if the first was unreachable or says that it applied nothing. An increment that may have been applied is never
 /// retried, since it could count twice; the client gets a timeout. An increment that was refused because its range moved is resent to the new
 /// replicas.</remarks>

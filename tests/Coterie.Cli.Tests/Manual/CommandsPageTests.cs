@@ -31,7 +31,7 @@ public sealed partial class CommandsPageTests
             var command = Assert.Single(Root.Subcommands, command => command.Name == words[0]);
             var options = command.Subcommands.Append(command).SelectMany(static one => one.Options).Select(static option => option.Name);
             var used = words.Where(static word => word.StartsWith("--", StringComparison.Ordinal));
-            Assert.Empty(used.Except(options).Where(option => !TakeSettings.Contains(command.Name) || !char.IsUpper(option[2])));
+            Assert.DoesNotContain(used.Except(options), option => !TakeSettings.Contains(command.Name) || !char.IsUpper(option[2]));
         }
     }
 

@@ -32,6 +32,7 @@ public sealed class AdminContactTests
 
     [Theory]
     [InlineData("leave --contact a,b", false)]
+    [InlineData("shrink --to 2 --contact a,b", false)]
     [InlineData("status --ready --contact a --contact b", false)]
     [InlineData("status --can-stop --contact a,b", false)]
     [InlineData("status --can-stop c --rack r --contact a,b", false)]

@@ -96,15 +96,17 @@ public sealed class StatusTablesTests
             ": 1 of 3 healthy", GroupTable.Summary([healthy, behind, healthy with { Leader = null }]), StringComparison.Ordinal);
     }
 
-    [Fact]
-    public void A_replicated_table_whose_pairs_are_on_dead_nodes_is_unknown()
+    [Theory]
+    [InlineData("0.12.0", true, false, "unknown while nodes do not answer")]
+    [InlineData("0.12.0", true, true, "leader-based: kept in sync by a log")]
+    [InlineData("0.12.0", false, false, "one copy: nothing to compare")]
+    [InlineData(null, false, false, "unknown while nodes do not answer")]
+    public void The_last_node_says_why_it_compares_no_pair_of_a_table(string? version, bool isReplicated, bool isLeaderBased, string reason)
     {
-        TableReport[] tables = [new("shop", "cart", []) { IsReplicated = true }, new("shop", "single", [])];
-        var equality = TableEquality.Of([Changed("a", report => report with { Tables = tables })], static node => node.Label);
+        TableReport table = new("shop", "cart", []) { IsReplicated = isReplicated, IsLeaderBased = isLeaderBased };
+        var last = Changed("a", report => report with { Version = version, Tables = [table] });
 
-        Assert.Equal(
-            ["unknown while nodes do not answer", "one copy: nothing to compare"],
-            equality.Select(static table => EqualityTable.Describe(table, areNodesSilent: true)));
+        Assert.Equal(reason, Assert.Single(TableEquality.Of([last], static node => node.Label)).WhyNoPairs);
     }
 
     private static NodeView Changed(string id, Func<StatusReport, StatusReport> change) =>

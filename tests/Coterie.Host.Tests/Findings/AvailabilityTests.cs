@@ -25,6 +25,27 @@ public sealed class AvailabilityTests
     }
 
     [Fact]
+    public void Members_with_empty_disks_make_no_majority_for_leader_based_writes()
+    {
+        var cluster = new FakeCluster().Change(2, Emptied).Change(3, Emptied);
+        cluster.Placement = cluster.Placement! with { LeaderBased = ["shop"] };
+
+        Assert.Equal(["In shop, reads still work at ONE, and writes fail"], Sentences(cluster));
+
+        static StatusReport Emptied(StatusReport report) => report with { Incomplete = 1 };
+    }
+
+    [Fact]
+    public void A_moving_range_needs_an_old_and_a_new_replica_at_ONE()
+    {
+        var cluster = new FakeCluster().Kill(2, 3);
+        LayoutReport moving = new(["shop"], "QUORUM", [FakeCluster.Quorum(3, 1, 1, 2, 3) with { ExtraForOne = 1 }]);
+        cluster.Placement = cluster.Placement! with { Layouts = [moving] };
+
+        Assert.Equal(["In shop, writes and reads fail"], Sentences(cluster));
+    }
+
+    [Fact]
     public void A_last_node_that_is_starting_serves_nothing() => Assert.Equal(
         ["In shop, writes and reads fail"],
         Sentences(new FakeCluster().Kill(2, 3).Change(1, static report => report with { Serving = false })));

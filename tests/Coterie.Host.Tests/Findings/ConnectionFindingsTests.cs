@@ -69,13 +69,35 @@ public sealed class ConnectionFindingsTests
         Assert.Equal(canStop, cluster.ReasonsNotToStop(1) is []);
     }
 
-    [Fact]
-    public void A_node_that_has_not_checked_its_connections_cannot_be_stopped()
+    [Theory]
+    [InlineData(1, 3, "After a restart, node1 could not connect to node3: the reason")]
+    [InlineData(2, 1, "After a restart, node2 could not connect to node1: the reason")]
+    [InlineData(2, 3, null)]
+    public async Task New_connections_from_and_to_the_node_that_stops_must_work(int from, int to, string? reason)
     {
-        var survey = new FakeCluster().Survey;
+        var survey = new FakeCluster().ChangeAll(static report => report with { Version = "0.12.0" }).Survey;
+        ConnectFailureReport failure = new($"id{to}", "", "Certificate", "the reason");
 
-        Assert.Single(StopCheck.OfNewConnections(survey, survey.Members[0], tried: null));
-        Assert.Empty(StopCheck.OfNewConnections(survey, survey.Members[0], new NewConnectionsReport([])));
+        var reasons = await ReconnectCheck.RunAsync(survey, [survey.ById["id1"]], tester =>
+            Task.FromResult<NewConnectionsReport?>(new(tester.Peer.Id == $"id{from}" ? [failure] : [])));
+
+        Assert.Equal(reason, reasons.SingleOrDefault()?.Headline);
+    }
+
+    [Fact]
+    public async Task A_running_node_that_does_not_answer_may_not_come_back()
+    {
+        Assert.Single(await UnansweredAsync(new FakeCluster().Silence(2)));
+
+        // Neither a node that is down nor one of an earlier version is asked.
+        Assert.Empty(await UnansweredAsync(new FakeCluster().Kill(2)));
+        Assert.Empty(await UnansweredAsync(new FakeCluster()));
+
+        static Task<IReadOnlyList<Finding>> UnansweredAsync(FakeCluster cluster)
+        {
+            var survey = cluster.Survey;
+            return ReconnectCheck.RunAsync(survey, [survey.ById["id2"]], static _ => Task.FromResult<NewConnectionsReport?>(null));
+        }
     }
 
     [Theory]

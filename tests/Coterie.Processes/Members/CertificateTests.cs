@@ -41,7 +41,7 @@ public sealed class CertificateTests : IDisposable
         var status = await ExpectAsync($"{nodes[1].Cql} and {nodes[2].Cql} are running but not connected", "status");
         Assert.Contains("it rejects the certificate of the connecting node", status, StringComparison.Ordinal);
         Assert.DoesNotContain("take-over", status, StringComparison.Ordinal);
-        await ExpectAsync("is running, but it rejects the certificate", "take-over", $"{nodes[1].Cql}", $"{nodes[2].Cql}");
+        await ExpectAsync("seems to be running: it rejects the certificate", "take-over", $"{nodes[1].Cql}", $"{nodes[2].Cql}");
 
         Issue(nodes[0], authority);
         await ExpectAsync("3 of 3 nodes ready", "status");

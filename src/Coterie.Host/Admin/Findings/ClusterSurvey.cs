@@ -24,7 +24,7 @@ internal sealed class ClusterSurvey
         var widest = own.Values.MaxBy(static report => (report.Nodes.Count(static peer => peer.Up), report.Serving != false, report.Epoch));
         var seen = (widest?.Nodes ?? []).ToDictionary(static peer => peer.Id, StringComparer.Ordinal);
         var refusing = own.Values.SelectMany(static report => report.ConnectFailures ?? [])
-            .Where(static one => one.Failure.IsFromPeer).Select(static one => one.Node).ToHashSet(StringComparer.Ordinal);
+            .Where(static one => one.IsFromPeer).Select(static one => one.Node).ToHashSet(StringComparer.Ordinal);
         Members =
         [
             .. (Newest?.Nodes ?? [])

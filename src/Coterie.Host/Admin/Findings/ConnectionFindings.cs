@@ -43,7 +43,7 @@ internal static class ConnectionFindings
         select new Finding
         {
             Kind = FindingKinds.CannotConnect,
-            Outage = same.Any(static one => one.Failure.Failure.IsFromPeer) && QuorumFindings.IsAnyLost(survey),
+            Outage = same.Any(static one => one.Failure.IsFromPeer) && QuorumFindings.IsAnyLost(survey),
             Effect = $"{List(same.Select(static one => one.By).Order(StringComparer.Ordinal))} cannot connect to {explained.Peers}",
             Cause = explained.Cause,
             Next = explained.Next,
@@ -60,7 +60,8 @@ internal static class ConnectionFindings
     {
         ConnectFailureKind.Certificate => "Check that `Tls:Authorities` is the same on all nodes, "
             + $"and renew the certificate that is not accepted. {Renew}",
-        ConnectFailureKind.Closed => $"Compare `Peer:Tls` on these nodes, and read the log of the node that closes them{deployment.Log}.",
+        ConnectFailureKind.Closed => $"Compare `Peer:Tls` on these nodes, and read the log of the node that closes them{deployment.Log}. "
+            + "If a proxy accepts its connections, that node may be down instead.",
         ConnectFailureKind.Version => "Start the older node with the version that the others run. `coterie format` shows the levels.",
         ConnectFailureKind.Clock => "Correct the wrong clock: `timedatectl set-ntp true`. The node needs no restart.",
         ConnectFailureKind.NameLookup when deployment == Deployment.Kubernetes =>

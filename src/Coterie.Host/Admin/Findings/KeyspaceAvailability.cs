@@ -19,10 +19,10 @@ internal sealed record KeyspaceAvailability(
         .. from layout in survey.Placement?.Layouts ?? []
            from keyspace in layout.Keyspaces
            group layout by keyspace into layouts
-           let writesNeedQuorum = survey.Placement!.LeaderBased.Contains(layouts.Key)
+           let isLeaderBased = survey.Placement!.LeaderBased.Contains(layouts.Key)
            select new KeyspaceAvailability(
                layouts.Key,
-               Shares(survey, layouts, WriteTrouble, worksAtOne: !writesNeedQuorum),
+               Shares(survey, layouts, isLeaderBased ? VoteTrouble : WriteTrouble, worksAtOne: !isLeaderBased),
                Shares(survey, layouts, ReadTrouble, worksAtOne: true)) into one
            orderby one.Keyspace
            select one,
@@ -36,7 +36,7 @@ internal sealed record KeyspaceAvailability(
         group one.Keyspace by one.Describe() into same
         select $"In {List(same)}, {same.Key}";
 
-    private static bool IsMissing(Member member) => !member.Peer.Removed && (member.WriteTrouble ?? member.ReadTrouble) is not null;
+    private static bool IsMissing(Member member) => !member.Peer.Removed && VoteTrouble(member) is not null;
 
     /// <summary>
     /// Why the member cannot serve reads; null if it can. A member that is starting reports itself as up, so that
@@ -44,7 +44,15 @@ internal sealed record KeyspaceAvailability(
     /// </summary>
     private static Trouble? ReadTrouble(Member member) => member.Report?.Serving == false ? Trouble.Starting : member.ReadTrouble;
 
-    private static Trouble? WriteTrouble(Member member) => member.Report?.Serving == false ? Trouble.Starting : member.WriteTrouble;
+    private static Trouble? WriteTrouble(Member member) => member.Report switch
+    {
+        { Serving: false } => Trouble.Starting,
+        { FloorsAhead: > 0 } => Trouble.Refusing,
+        _ => member.WriteTrouble,
+    };
+
+    /// <summary>Why the member cannot count toward a Raft group's majority. That includes the recovery of a lost store.</summary>
+    private static Trouble? VoteTrouble(Member member) => WriteTrouble(member) ?? member.ReadTrouble;
 
     /// <summary>Computes, for each consistency level, the fraction of the keys for which enough replicas are available.</summary>
     /// <param name="worksAtOne">False if requests at ONE need a quorum too, as writes to a Raft group do.</param>
@@ -54,7 +62,7 @@ internal sealed record KeyspaceAvailability(
         var all = layouts.Single(static layout => layout.Level == Quorum).Quorums;
         var shares = new OrderedDictionary<string, double>(StringComparer.Ordinal)
         {
-            [One] = ShareOf(worksAtOne ? all.Select(static quorum => quorum with { Needed = 1 }) : all),
+            [One] = ShareOf(worksAtOne ? all.Select(static quorum => quorum with { Needed = 1 + quorum.ExtraForOne }) : all),
         };
         foreach (var layout in layouts.OrderBy(static layout => layout.Level, StringComparer.Ordinal))
         {

@@ -33,15 +33,6 @@ internal static class StopCheck
             : [Reason("The effect is not known", "the contact node is starting, or runs a version before 0.11.0", "Ask another node.")];
     }
 
-    /// <summary>The reasons not to stop a member that has just tried to open new connections to its live peers.</summary>
-    /// <param name="tried">The result of the attempt. Null if the member has not answered, although its version supports the check.</param>
-    public static IEnumerable<Finding> OfNewConnections(ClusterSurvey survey, Member member, NewConnectionsReport? tried) => tried is null
-        ? [Reason("The effect is not known", $"{member.Name} has not checked its connections in time", "Ask again.")]
-        : from failure in tried.Failures
-          group failure by failure.Kind into same
-          let explained = ConnectionFindings.Explain(survey, same)
-          select Reason($"After a restart, {member.Name} could not connect to {explained.Peers}", explained.Cause, explained.Next);
-
     /// <summary>
     /// Finds the certificates that would prevent a restarted member from rejoining. Connections that are already open do
     /// not reveal such problems.
@@ -142,6 +133,6 @@ internal static class StopCheck
         _ => null,
     };
 
-    private static Finding Reason(string effect, string cause, string next) =>
+    public static Finding Reason(string effect, string cause, string next) =>
         new() { Kind = FindingKinds.UnsafeToStop, Effect = effect, Cause = cause, Next = next };
 }

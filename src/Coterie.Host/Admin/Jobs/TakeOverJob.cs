@@ -30,16 +30,10 @@ internal sealed class TakeOverJob(CoterieNode node)
         }
 
         var members = node.Metadata.Nodes.Values.Where(member => member.Datacenter == request.Datacenter).Select(static one => one.Id);
-        List<NodeId> gone = [.. named.Select(id => new NodeId(Guid.Parse(id))), .. members];
-        if (StillRunning(gone) is { } running)
-        {
-            return AdminAnswer.Text(409, running);
-        }
-
         try
         {
             var (report, refusal) = await recovery.TakeOverAsync(
-                [.. gone],
+                [.. named.Select(id => new NodeId(Guid.Parse(id))), .. members],
                 isConfirmed: request.Accepted is not null,
                 request.Accepted,
                 request.Datacenter);
@@ -67,7 +61,7 @@ internal sealed class TakeOverJob(CoterieNode node)
 
         var metadata = node.Metadata;
         var taking = new TakeOver([.. named.Select(static id => new NodeId(Guid.Parse(id)))], []);
-        if ((StillRunning(taking.Gone) ?? Problem(taking, metadata, liveness.IsAlive)) is { } problem)
+        if (Problem(taking, metadata, liveness.IsAlive) is { } problem)
         {
             return AdminAnswer.Text(409, problem);
         }
@@ -98,13 +92,6 @@ internal sealed class TakeOverJob(CoterieNode node)
             : unnamed.Count > 0 ? $"all other nodes must agree, but these do not answer: {Named(unnamed)}. Start them, or name them too if they will not come back"
             : null;
     }
-
-    /// <summary>Names a member that seems down only because connections to it are refused. Giving it up could lose data.</summary>
-    private string? StillRunning(IEnumerable<NodeId> gone) => (
-        from link in node.Messenger?.Peers() ?? []
-        where link is { Node: { } id, Failure.IsFromPeer: true } && gone.Contains(id)
-        let label = node.Metadata.Nodes.GetValueOrDefault(link.Node!.Value)?.Label
-        select $"{label} is running, but {link.Failure!.Detail}. Mend that, or stop the node first").FirstOrDefault();
 
     private static AdminAnswer Json(RecoveryReport report) =>
         new(200, AdminAnswer.Json, JsonSerializer.Serialize(report, RecoveryJson.Default.RecoveryReport));

@@ -96,6 +96,7 @@ internal static class ClusterReports
                    ])
                {
                    IsReplicated = IsReplicated(keyspace),
+                   IsLeaderBased = keyspace.IsLeaderBased,
                },
         ];
 

@@ -13,6 +13,9 @@ public sealed record ConnectFailureReport(string? Node, string Address, string K
     internal ConnectFailure Failure =>
         new(Enum.TryParse<ConnectFailureKind>(Kind, out var kind) ? kind : ConnectFailureKind.NoAnswer, Detail);
 
+    /// <inheritdoc cref="ConnectFailure.IsFromPeer"/>
+    internal bool IsFromPeer => Failure.IsFromPeer;
+
     /// <summary>Reports the connection failures of the links that carry heartbeats. Only those links are retried all the time.</summary>
     internal static List<ConnectFailureReport> Of(IEnumerable<PeerSnapshot> links) =>
     [

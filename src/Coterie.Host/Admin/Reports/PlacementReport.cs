@@ -14,6 +14,8 @@ internal sealed record PlacementReport(string ClusterId, long Epoch, QuorumRepor
 
     private static readonly ReplicaRequirement Majority = new(RequirementScope.Anywhere, 1) { Share = ReplicaShare.Majority };
 
+    private static readonly ReplicaRequirement One = new(RequirementScope.Anywhere, 1);
+
     /// <summary>The keyspaces whose writes need a quorum at every consistency level.</summary>
     public IReadOnlyList<string> LeaderBased { get; init; } = [];
 
@@ -58,7 +60,8 @@ internal sealed record PlacementReport(string ClusterId, long Epoch, QuorumRepor
 
     private static IEnumerable<(string Level, QuorumReport Quorum)> QuorumsOf(KeyspaceSchema keyspace, ReplicaSet replicas)
     {
-        yield return ("QUORUM", Among(static _ => true, keyspace.IsLeaderBased ? replicas.Majority : replicas.Required(Majority)));
+        var all = Among(static _ => true, keyspace.IsLeaderBased ? replicas.Majority : replicas.Required(Majority));
+        yield return ("QUORUM", all with { ExtraForOne = replicas.Required(One) - 1 });
         if (!keyspace.IsLeaderBased && replicas.MajorityByDatacenter is { Count: > 1 } majorities)
         {
             foreach (var (datacenter, needed) in majorities)
@@ -75,7 +78,7 @@ internal sealed record PlacementReport(string ClusterId, long Epoch, QuorumRepor
     }
 
     private static string SignatureOf(QuorumReport quorum) =>
-        FormattableString.Invariant($"{quorum.Needed} of {string.Join(',', quorum.Nodes)} for {quorum.Share}");
+        FormattableString.Invariant($"{quorum.Needed}+{quorum.ExtraForOne} of {string.Join(',', quorum.Nodes)} for {quorum.Share}");
 }
 
 /// <summary>The quorums of keyspaces whose replicas are placed alike.</summary>
@@ -90,4 +93,8 @@ internal sealed record LayoutReport(IReadOnlyList<string> Keyspaces, string Leve
 /// <param name="Nodes">The ids of the replicas.</param>
 /// <param name="Needed">How many of them must answer.</param>
 /// <param name="Share">The fraction of all keys that have these replicas.</param>
-internal sealed record QuorumReport(IReadOnlyList<string> Nodes, int Needed, double Share);
+internal sealed record QuorumReport(IReadOnlyList<string> Nodes, int Needed, double Share)
+{
+    /// <summary>How many more than one replica a request at ONE needs. While a range moves, it needs an old and a new one.</summary>
+    public int ExtraForOne { get; init; }
+}

@@ -177,6 +177,9 @@ public sealed record TableReport(string Keyspace, string Table, IReadOnlyList<Pa
 {
     /// <summary>Whether rows have several copies, even if other nodes compare them. False from versions up to 0.11.0.</summary>
     public bool IsReplicated { get; init; }
+
+    /// <summary>Whether Raft groups keep the table, so that it has no pairs. False from versions up to 0.11.0.</summary>
+    public bool IsLeaderBased { get; init; }
 }
 
 /// <param name="Peer">The other replica's id.</param>
