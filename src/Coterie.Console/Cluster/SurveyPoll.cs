@@ -5,14 +5,15 @@ using Coterie.Model.Metadata.Ring;
 namespace Coterie.WebConsole.Cluster;
 
 /// <summary>
-/// Fetches the reports that findings need besides the nodes' status. Those of lost majorities and of processors make a node ask its peers,
-/// so they are fetched less often, and no poll waits for them.
+/// Fetches the other reports that findings are computed from: placement, recovery of lost majorities, and feed processors.
+/// A node must ask its peers for the last two, so they are fetched less often and in the background.
 /// </summary>
 internal sealed class SurveyPoll(TimeProvider time) : IDisposable
 {
+    /// <summary>The pause between two background fetches.</summary>
     private static readonly TimeSpan Pace = TimeSpan.FromSeconds(4);
 
-    /// <summary>An older result is from before a pause in polling.</summary>
+    /// <summary>The maximum age of a usable result. An older one was fetched before a pause in polling, and may be wrong by now.</summary>
     private static readonly TimeSpan AgeMax = TimeSpan.FromSeconds(15);
 
     private readonly AdminClient _admin = new();
@@ -20,6 +21,7 @@ internal sealed class SurveyPoll(TimeProvider time) : IDisposable
     private Task<Fetched>? _fetching;
     private Fetched? _fetched;
 
+    /// <summary>Returns the snapshot with the latest reports added, and starts a background fetch if one is due.</summary>
     /// <param name="local">The replies of the nodes that the console contacts directly.</param>
     public async Task<ClusterSnapshot> CompleteAsync(ClusterSnapshot moment, IEnumerable<NodeAnswer> local, CancellationToken stop)
     {

@@ -5,7 +5,10 @@ using Coterie.Tools.Lab;
 
 namespace Coterie.WebConsole.Lab;
 
-/// <summary>Runs <see cref="RegionExperiment"/> on nodes in lab mode, which simulate the link themselves.</summary>
+/// <summary>
+/// The cluster on which <see cref="RegionExperiment"/> runs. Its nodes must be in lab mode, in which they simulate the delay and the
+/// loss of the link between regions.
+/// </summary>
 public sealed class LabRegionCluster : IRegionCluster
 {
     private const string Metric = "coterie_transport_rack_bytes_sent_total{";
@@ -21,7 +24,7 @@ public sealed class LabRegionCluster : IRegionCluster
 
     public ILookup<string, CqlServer> Regions { get; }
 
-    /// <summary>Asks each node for its data centre.</summary>
+    /// <summary>Creates the cluster, asking each node for its data centre.</summary>
     /// <exception cref="IOException">A node does not answer.</exception>
     public static async Task<LabRegionCluster> OfAsync(
         IEnumerable<ConsoleNode> places, AdminClient admin, CancellationToken cancellationToken)
