@@ -31,7 +31,7 @@ public sealed class ClusterPageTests(ConsoleInBrowser console)
         await Expect(page.Page.Locator(".key-mark")).ToHaveCountAsync(2);
 
         // The page updates itself: a rate appears once each node has been polled twice.
-        await Expect(page.Page.Locator("[data-node=node1] td").Nth(3)).Not.ToHaveTextAsync("–");
+        await Expect(page.Page.Locator("[data-node=node1] [data-label='requests/s']")).Not.ToHaveTextAsync("–");
         Assert.Empty(page.BrowserErrors);
     }
 
@@ -64,6 +64,32 @@ public sealed class ClusterPageTests(ConsoleInBrowser console)
 
         await Expect(page.Page.Locator(".sentence")).ToHaveTextAsync(Calm);
         Assert.Empty(page.BrowserErrors);
+    }
+
+    [Fact]
+    public async Task With_two_nodes_down_the_page_says_what_still_works()
+    {
+        await using var page = await console.OpenAsync("cluster");
+        await Expect(page.Page.Locator(".sentence")).ToHaveTextAsync(Calm);
+        await QueryPageTests.DoAsync(
+            page, "CREATE KEYSPACE IF NOT EXISTS trees WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 3}");
+        await QueryPageTests.DoAsync(page, "CREATE TABLE IF NOT EXISTS trees.t (id int PRIMARY KEY)");
+        await page.GoAsync("cluster");
+        await page.ActAsync("node2", "kill");
+        await page.ActAsync("node3", "kill");
+        try
+        {
+            await Expect(page.Page.Locator("[data-node=node1] .state")).ToHaveTextAsync("serving, no majority");
+            await Expect(page.Page.Locator(".findings")).ToContainTextAsync("writes and reads still work at ONE.");
+            await PageChecks.NothingScrollsSidewaysAsync(page);
+            await PageChecks.AreRightAsync(page, "cluster-two-killed-laptop-light");
+        }
+        finally
+        {
+            await page.ActAsync("node2", "start");
+            await page.ActAsync("node3", "start");
+            await Expect(page.Page.Locator(".sentence")).ToHaveTextAsync(Calm);
+        }
     }
 
     [Fact]

@@ -13,6 +13,8 @@ internal static class ClusterApi
 {
     private const string Path = "/api/cluster";
     private const string Key = "/api/cluster/key";
+    private const string Answer = "The cluster; nodes that do not answer are included. For each keyspace, availability has the share "
+        + "of its keys, from 0 to 1, that can be written and read at each consistency level";
 
     public static void Map(IEndpointRouteBuilder routes, JsonObject paths)
     {
@@ -62,6 +64,6 @@ internal static class ClusterApi
     {
         ["operationId"] = "cluster",
         ["summary"] = "Shows the ring, who sees whom, and each node's load, rates, latencies, hints and tables. After a pause, the first answer takes a second to measure the rates",
-        ["responses"] = new JsonObject { ["200"] = OpenApiParts.Answer("The cluster; nodes that do not answer are included", ClusterJson.Default.ClusterReport) },
+        ["responses"] = new JsonObject { ["200"] = OpenApiParts.Answer(Answer, ClusterJson.Default.ClusterReport) },
     };
 }

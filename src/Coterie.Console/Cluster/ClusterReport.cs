@@ -38,6 +38,13 @@ public sealed record ClusterReport(
     /// <summary>The findings, with outages first. Empty for a healthy cluster.</summary>
     public IReadOnlyList<Finding> Findings { get; init; } = [];
 
+    /// <summary>Sentences that say which consistency levels still work in each keyspace. Empty unless a member is missing.</summary>
+    public IReadOnlyList<string> StillWorks { get; init; } = [];
+
+    /// <summary>For each keyspace, the share of its keys that can be written and read at each level. Empty if that is unknown.</summary>
+    [JsonInclude]
+    internal IReadOnlyList<KeyspaceAvailability> Availability { get; init; } = [];
+
     /// <summary>The weak points of the cluster's layout, which a healthy cluster can have too.</summary>
     public IReadOnlyList<Finding> Advice { get; init; } = [];
 
@@ -96,8 +103,23 @@ public sealed record ClusterNode(
     /// <summary>The reasons not to stop all nodes of <see cref="Machine"/> now; null if that is not known.</summary>
     public IReadOnlyList<Finding>? MachineStopFindings { get; init; }
 
-    /// <summary>The state of the node's disk: "nearly full" or "full"; null if the disk has room.</summary>
+    /// <summary>Whether the node takes requests but sees no majority. It is not <see cref="Ready"/> then, but lower levels work.</summary>
+    public bool ServesWithoutMajority { get; init; }
+
+    /// <summary>The node's version; null if it does not reply, or runs 0.11.0 or older.</summary>
+    public string? Version { get; init; }
+
+    /// <summary>The state of the node's disk: "running low", "nearly full" or "full"; null if the disk has room.</summary>
     public string? Disk { get; init; }
+
+    /// <summary>The free space on the node's disk; null if it is unknown.</summary>
+    public long? FreeBytes { get; init; }
+
+    /// <summary>The size of the node's disk; null if it is unknown.</summary>
+    public long? DiskBytes { get; init; }
+
+    /// <summary>Whether the lack of space affects the node. A disk that is only running low does not yet.</summary>
+    internal bool IsShortOfSpace => Disk is not (null or DiskState.Low);
 
     /// <summary>The causes of the node's sickness, such as "slow disk". If the node does not reply, they come from its peers.</summary>
     public IReadOnlyList<string> Sickness { get; init; } = [];
@@ -141,7 +163,14 @@ public sealed record HintLine(string For, IReadOnlyList<string> At, long Count, 
 /// <param name="Pairs">The number of replica pairs that the reachable nodes compare.</param>
 /// <param name="PairsNever">The number of those pairs that have not been found equal yet.</param>
 /// <param name="Failure">The error of the last failed comparison; null if none failed.</param>
-public sealed record TableLine(string Keyspace, string Table, double? SecondsSinceEqual, string? Worst, int Pairs, int PairsNever, string? Failure);
+public sealed record TableLine(string Keyspace, string Table, double? SecondsSinceEqual, string? Worst, int Pairs, int PairsNever, string? Failure)
+{
+    /// <summary>Whether rows have several copies. There may still be no pairs, if the nodes that compare them do not reply.</summary>
+    public bool IsReplicated { get; init; }
+
+    /// <summary>Whether the table's keyspace is leader-based. Its replicas are not compared in pairs.</summary>
+    public bool IsLeaderBased { get; init; }
+}
 
 [JsonSourceGenerationOptions(System.Text.Json.JsonSerializerDefaults.Web, UseStringEnumConverter = true)]
 [JsonSerializable(typeof(ClusterReport))]

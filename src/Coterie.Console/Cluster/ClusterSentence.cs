@@ -47,16 +47,17 @@ internal static class ClusterSentence
             }
         }
 
-        var waiting = nodes.Where(static node => node is { Answers: true, Ready: false, Membership: not Membership.Joining }).Select(static node => node.Name).ToList();
-        if (waiting.Count > 0)
+        var notReady = nodes.Where(static node => node is { Answers: true, Ready: false, Membership: not Membership.Joining });
+        foreach (var same in notReady.GroupBy(static node => node.ServesWithoutMajority, static node => node.Name))
         {
-            parts.Add($"{List(waiting)} {(waiting.Count == 1 ? "is" : "are")} not ready for clients.");
+            var state = same.Key ? "serving clients, without a majority" : "not ready for clients";
+            parts.Add($"{List([.. same])} {(same.Count() == 1 ? "is" : "are")} {state}.");
         }
 
         parts.AddRange(nodes.Where(static node => node.Sickness.Count > 0)
             .GroupBy(static node => string.Join(", ", node.Sickness), static node => node.Name)
             .Select(static same => $"{List([.. same])} {(same.Count() == 1 ? "is" : "are")} sick: {same.Key}."));
-        parts.AddRange(nodes.Where(static node => node.Disk is not null)
+        parts.AddRange(nodes.Where(static node => node.IsShortOfSpace)
             .GroupBy(static node => node.Disk, static node => node.Name)
             .Select(static same => $"The disk of {List([.. same])} is {same.Key}."));
         return parts.Count > 0 ? string.Join(' ', parts)

@@ -46,6 +46,8 @@ internal static class ClusterView
         {
             Moving = MovingRanges.Describe(reports),
             Findings = survey.Findings(),
+            StillWorks = [.. KeyspaceAvailability.Describe(survey)],
+            Availability = KeyspaceAvailability.Of(survey),
             Advice = survey.Advice(),
             Clients = Clients(moment.Answers, nodes),
             Backup = UpkeepFindings.LatestBackup(reports),
@@ -61,7 +63,8 @@ internal static class ClusterView
         var names = Names(moment, reports.MaxBy(static report => report.Epoch));
         return new ClusterSurvey(reports, peer => names.GetValueOrDefault(peer.Id, peer.Label))
         {
-            Placement = moment.Placement,
+            // The placement is kept from an earlier poll. It cannot be evaluated unless some node reports the members.
+            Placement = reports.Exists(static report => report.Nodes.Count > 0) ? moment.Placement : null,
             Recovery = moment.Recovery,
             Processors = moment.Processors,
             Now = moment.Now,
@@ -104,7 +107,7 @@ internal static class ClusterView
     }
 
     /// <summary>Returns the node's id. If it did not reply, the id comes from its peers' reports, directly or by admin address.</summary>
-    private static string? IdOf(NodeAnswer answer, StatusReport? newest) =>
+    public static string? IdOf(NodeAnswer answer, StatusReport? newest) =>
         answer.Status?.Node ?? answer.Target.Peer?.Id ?? newest?.Nodes.FirstOrDefault(node => node.AdminAddress == answer.Admin)?.Id;
 
     private static List<ClusterNode> Nodes(
@@ -143,7 +146,11 @@ internal static class ClusterView
                 Membership = known?.Membership ?? Membership.Member,
                 Machine = machine,
                 MachineStopFindings = machineStops.GetValueOrDefault(machine ?? ""),
+                ServesWithoutMajority = report is { ServesWithoutMajority: true },
+                Version = report?.Version,
                 Disk = report?.Disk,
+                FreeBytes = report?.FreeBytes,
+                DiskBytes = report?.DiskBytes,
                 Sickness = report?.Sickness ?? (known is { Up: true } ? known.Sickness : null) ?? [],
                 ErrorsPerSecond = Rate(answer, Errors),
                 StopFindings = moment.NotAsked == 0 && survey.ById.TryGetValue(id ?? "", out var member) ? StopCheck.Of(survey, member) : null,
@@ -202,7 +209,7 @@ internal static class ClusterView
     private static List<TableLine> Tables(ClusterSnapshot moment, Dictionary<string, string> names) =>
     [
         .. TablePairs.Of(moment.Answers.Where(static answer => answer.Status is not null).Select(static answer => (answer.Name, answer.Status!)))
-            .Select(pairs => TableOf(pairs, names))
+            .Select(pairs => TableOf(pairs, names, moment.Placement))
             .OrderByDescending(static table => table.Failure is not null)
             .ThenByDescending(static table => table.PairsNever > 0)
             .ThenByDescending(static table => table.SecondsSinceEqual ?? -1)
@@ -210,12 +217,16 @@ internal static class ClusterView
             .ThenBy(static table => table.Table, StringComparer.Ordinal),
     ];
 
-    private static TableLine TableOf(TablePairs pairs, Dictionary<string, string> names) => new(
+    private static TableLine TableOf(TablePairs pairs, Dictionary<string, string> names, PlacementReport? placement) => new(
         pairs.Keyspace,
         pairs.Table,
         pairs.SecondsSinceEqual,
         pairs.Worst is { } worst ? $"{worst.By} and {names.GetValueOrDefault(worst.Pair.Peer, worst.Pair.Peer)}" : null,
         pairs.Pairs.Count,
         pairs.NeverEqual,
-        pairs.Failed.FirstOrDefault() is { Pair: { } failed } first ? TablePairs.Named($"{first.By} could not compare with {failed.Peer}: {failed.Failure}", names) : null);
+        pairs.Failed.FirstOrDefault() is { Pair: { } failed } first ? TablePairs.Named($"{first.By} could not compare with {failed.Peer}: {failed.Failure}", names) : null)
+    {
+        IsReplicated = pairs.IsReplicated,
+        IsLeaderBased = placement?.LeaderBased.Contains(pairs.Keyspace) ?? false,
+    };
 }

@@ -67,7 +67,7 @@ public static class LabSentence
 
         if (2 * away >= lab.Nodes.Count)
         {
-            return $"{Away(lab)} There is no majority, so neither keyspace can take writes until a node comes back.";
+            return $"{Away(lab)} There is no majority, so neither keyspace can take writes at QUORUM until a node comes back.";
         }
 
         return OfOne(lab, waits);

@@ -25,7 +25,11 @@ public sealed record RepairNode(string Id, string Name, bool Answers, bool Up);
 /// <param name="Pairs">The number of replica pairs that reachable nodes compare; 0 for a table without Merkle trees.</param>
 /// <param name="SecondsSinceEqual">The time since all pairs were last known to be equal; null if that is unknown for any pair.</param>
 /// <param name="Failure">The error of the last failed comparison; null if none failed.</param>
-public sealed record RepairTable(string Keyspace, string Name, int Pairs, double? SecondsSinceEqual, string? Failure);
+public sealed record RepairTable(string Keyspace, string Name, int Pairs, double? SecondsSinceEqual, string? Failure)
+{
+    /// <summary>Whether rows have several copies. There may still be no pairs, if the nodes that compare them do not reply.</summary>
+    public bool IsReplicated { get; init; }
+}
 
 /// <param name="At">The node that stores the hints.</param>
 /// <param name="For">The node that missed the writes.</param>

@@ -43,5 +43,8 @@ internal static class RepairOverviews
         table.Table,
         pairs.Count,
         pairs.Count == 0 || pairs.Any(static pair => pair.SecondsSinceEqual is null) ? null : pairs.Max(static pair => pair.SecondsSinceEqual),
-        pairs.FirstOrDefault(static pair => pair.Failure is not null)?.Failure);
+        pairs.FirstOrDefault(static pair => pair.Failure is not null)?.Failure)
+    {
+        IsReplicated = table.IsReplicated,
+    };
 }

@@ -43,6 +43,11 @@ public sealed partial class TreeComparison
         }
     }
 
+    private bool HasNoPairs => !_hasDefault && Overview.Tables.Count == Overview.TablesTotal;
+
+    private bool AreReplicasMissing =>
+        Overview.Tables.Any(static table => table.IsReplicated) && Overview.Nodes.Any(static node => !node.Answers);
+
     public Task CompareAsync(ComparedReplicas replicas)
     {
         Choose(replicas);

@@ -28,6 +28,71 @@ public sealed class ClusterPageTests : BunitContext
         Show(FakeSnapshots.Of(FakeSnapshots.Answer(1), FakeSnapshots.Answer(2) with { Status = FakeSnapshots.Status(2) with { Disk = "full" } }, FakeSnapshots.Answer(3))).Find(".sentence").TextContent);
 
     [Fact]
+    public void A_disk_that_is_running_low_is_marked_only_at_its_free_space()
+    {
+        var page = Show(WithNode2(FakeSnapshots.Status(2) with { Disk = DiskState.Low, FreeBytes = 3L << 30, DiskBytes = 40L << 30 }));
+
+        Assert.Equal("All 3 nodes are up, and they all agree.", page.Find(".calm .sentence").TextContent);
+        Assert.Equal("ready", page.Find("[data-node=node2] .state.up").TextContent);
+        var free = page.Find("[data-node=node2] .warning[data-label=free]");
+        Assert.Equal(["3 GiB", "running low"], free.Children.Select(static line => line.TextContent));
+    }
+
+    [Fact]
+    public void Versions_are_shown_if_they_differ()
+    {
+        var page = Show(WithNode2(FakeSnapshots.Status(2) with { Version = "0.12.0" }));
+
+        Assert.Equal(
+            ["0.11.0 or older", "0.12.0", "0.11.0 or older"], page.FindAll("[data-label=version]").Select(static cell => cell.TextContent));
+    }
+
+    [Fact]
+    public void A_node_that_does_not_answer_does_not_count_as_another_version()
+    {
+        var one = FakeSnapshots.Answer(1) with { Status = FakeSnapshots.Status(1) with { Version = "0.12.0" } };
+
+        Assert.Empty(Show(FakeSnapshots.Of(one, FakeSnapshots.Silent(2))).FindAll("[data-label=version]"));
+    }
+
+    [Theory]
+    [InlineData(true, "serving, no majority", "node1 is serving clients, without a majority.")]
+    [InlineData(false, "not ready", "node1 is not ready for clients.")]
+    public void A_node_without_a_majority_is_called_serving_if_it_takes_requests(bool takesRequests, string state, string sentence)
+    {
+        var page = Show(OnlyNode1(FakeSnapshots.Status(1, 3, 2, 3) with { Ready = false, TakesRequests = takesRequests }));
+
+        Assert.Equal(state, page.Find("[data-node=node1] .state").TextContent);
+        Assert.EndsWith($"as down. {sentence}", page.Find(".sentence").TextContent, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(true, true, "unknown while nodes do not answer")]
+    [InlineData(true, false, "not compared yet")]
+    [InlineData(false, true, "one copy: nothing to compare")]
+    public void A_table_without_pairs_of_replicas_says_why(bool isReplicated, bool areNodesSilent, string expected)
+    {
+        TableReport[] tables = [new("shop", "cart", []) { IsReplicated = isReplicated }];
+
+        var page = Show(areNodesSilent
+            ? OnlyNode1(FakeSnapshots.Status(1, 3, 2, 3) with { Tables = tables })
+            : WithNode2(FakeSnapshots.Status(2) with { Tables = tables }));
+
+        Assert.Equal(expected, page.Find("#equal [data-label=equal]").TextContent);
+    }
+
+    [Fact]
+    public void A_leader_based_table_is_not_shown_as_waiting_for_a_comparison()
+    {
+        var moment = WithNode2(FakeSnapshots.Status(2) with { Tables = [new("ledger", "entry", []) { IsReplicated = true }] });
+        var placement = new PlacementReport("c", 7, new QuorumReport([FakeSnapshots.Id(1)], 1, 1), []) { LeaderBased = ["ledger"] };
+
+        var page = Show(moment with { Placement = placement });
+
+        Assert.Equal("leader-based: kept in sync by a log", page.Find("#equal [data-label=equal]").TextContent);
+    }
+
+    [Fact]
     public void Nodes_have_no_machines_unless_some_share_one() => Assert.Empty(Show(FakeSnapshots.Calm()).FindAll("[data-machine]"));
 
     [Fact]
@@ -63,7 +128,9 @@ public sealed class ClusterPageTests : BunitContext
         Assert.Equal(9, page.FindAll(".opinion.up").Count);
         Assert.Equal(["owner-0", "owner-1", "owner-2"], page.FindAll(".arc").Select(static arc => arc.ClassList[1]).Distinct().Order());
         Assert.Equal(["33.3 %", "33.3 %", "33.3 %"], page.FindAll(".ring-card tbody td:last-child").Select(static cell => cell.TextContent));
-        Assert.Equal(["ready", "1h 2min", "5 MiB", "–"], page.FindAll("[data-node=node1] td").Take(4).Select(static cell => cell.TextContent));
+        Assert.Equal(
+            ["ready", "1h 2min", "5 MiB", "–", "–"],
+            page.FindAll("[data-node=node1] td").Take(5).Select(static cell => cell.TextContent.Trim()));
         Assert.All(page.FindAll("table"), static table => Assert.NotNull(table.QuerySelector("caption")));
     }
 
@@ -155,6 +222,12 @@ public sealed class ClusterPageTests : BunitContext
         Assert.Empty(page.FindAll("img, b"));
         Assert.Contains("“<img src=x>”", page.Find(".health").TextContent, StringComparison.Ordinal);
     }
+
+    private static ClusterSnapshot WithNode2(StatusReport status) =>
+        FakeSnapshots.Of(FakeSnapshots.Answer(1), FakeSnapshots.Answer(2) with { Status = status }, FakeSnapshots.Answer(3));
+
+    private static ClusterSnapshot OnlyNode1(StatusReport status) =>
+        FakeSnapshots.Of(FakeSnapshots.Answer(1) with { Status = status }, FakeSnapshots.Silent(2), FakeSnapshots.Silent(3));
 
     private IRenderedComponent<ClusterPage> Show(ClusterSnapshot moment)
     {

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Text.Json;
 using Bunit;
 using Coterie.Host.Admin;
 using Coterie.WebConsole.Cluster;
@@ -16,6 +17,14 @@ public sealed class FindingsBannerTests : BunitContext
         {
             Placement = new PlacementReport("c", 7, TwoOfThree, [new LayoutReport(["shop"], "QUORUM", [TwoOfThree])]),
         };
+
+    private static readonly ClusterSnapshot OutageOfBothKinds = Outage with
+    {
+        Placement = new PlacementReport("c", 7, TwoOfThree, [new LayoutReport(["ledger", "shop"], "QUORUM", [TwoOfThree])])
+        {
+            LeaderBased = ["ledger"],
+        },
+    };
 
     private readonly FakeWatch _watch = new();
 
@@ -36,6 +45,38 @@ public sealed class FindingsBannerTests : BunitContext
 
         _watch.Publish(FakeSnapshots.Calm());
         Assert.Equal("No problems found", banner.WaitForElement(".fine").TextContent.Trim());
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void The_banner_says_what_still_works_in_each_keyspace(bool isOpen)
+    {
+        var banner = Render<FindingsBanner>(parameters => parameters.Add(static one => one.IsOpen, isOpen));
+        _watch.Publish(OutageOfBothKinds);
+
+        Assert.Equal(
+            "In ledger, reads still work at ONE, and writes fail. In shop, writes and reads still work at ONE.",
+            string.Join(' ', banner.WaitForElements(".findings-works").Select(static line => line.TextContent)));
+    }
+
+    [Fact]
+    public void The_JSON_has_the_share_of_keys_that_work_at_each_level()
+    {
+        var json = JsonSerializer.SerializeToNode(ClusterView.Of(OutageOfBothKinds), ClusterJson.Default.ClusterReport)!;
+
+        Assert.Equal(
+            """{"keyspace":"ledger","writes":{"ONE":0,"QUORUM":0},"reads":{"ONE":1,"QUORUM":0}}""",
+            json["availability"]?[0]?.ToJsonString());
+        Assert.Equal("In shop, writes and reads still work at ONE", (string?)json["stillWorks"]?[1]);
+    }
+
+    [Fact]
+    public void Availability_is_unknown_if_no_node_answers()
+    {
+        var report = ClusterView.Of(Outage with { Answers = [FakeSnapshots.Silent(1)] });
+
+        Assert.Equal("[]", JsonSerializer.SerializeToNode(report, ClusterJson.Default.ClusterReport)!["availability"]?.ToJsonString());
     }
 
     [Fact]

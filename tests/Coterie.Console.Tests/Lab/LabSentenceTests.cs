@@ -42,7 +42,7 @@ public sealed class LabSentenceTests
     {
         var lab = Labs.With(LabPhase.Writing, LabNodeState.Dead, 0, Killed);
         lab = lab with { Nodes = [lab.Nodes[0] with { State = LabNodeState.Alone }, lab.Nodes[1], lab.Nodes[2] with { State = LabNodeState.Paused }] };
-        Assert.Equal("node2 is dead. node3 is paused. There is no majority, so neither keyspace can take writes until a node comes back.", LabSentence.Of(lab));
+        Assert.Equal("node2 is dead. node3 is paused. There is no majority, so neither keyspace can take writes at QUORUM until a node comes back.", LabSentence.Of(lab));
     }
 
     [Fact]

@@ -1,7 +1,9 @@
 using Bunit;
+using Coterie.Host.Admin;
 using Coterie.WebConsole.Access;
 using Coterie.WebConsole.Pages;
 using Coterie.WebConsole.Repair;
+using Coterie.WebConsole.Tests.Cluster;
 using Microsoft.AspNetCore.Components;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -222,6 +224,19 @@ public sealed class RepairPageTests : BunitContext
         ready.SetResult();
         page.WaitForAssertion(() => Assert.Equal("", page.Find("#making").TextContent));
         Assert.Equal(["diverge Trees"], _lab.Asked);
+    }
+
+    [Fact]
+    public void A_replicated_table_whose_other_replicas_are_down_is_not_described_as_a_single_copy()
+    {
+        TableReport[] tables = [new("shop", "cart", []) { IsReplicated = true }];
+        _trees.Overview = RepairOverviews.Of([], [FakeSnapshots.Status(1, 3, 2, 3) with { Tables = tables }]);
+
+        var page = Open();
+        page.Find("#tables-shown").Click();
+
+        Assert.Equal("unknown while nodes do not answer", page.Find(".stand tbody td").TextContent.Trim());
+        Assert.Equal("Replicas cannot be compared until more nodes answer.", page.Find("#no-trees").TextContent);
     }
 
     [Fact]
