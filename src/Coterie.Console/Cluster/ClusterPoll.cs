@@ -14,6 +14,7 @@ internal sealed class ClusterPoll(ConsoleCluster cluster, TimeProvider time) : I
     // A short timeout: a slower node is unhealthy, and the next poll follows soon.
     private readonly AdminClient _admin = new(TimeSpan.FromSeconds(2));
     private readonly SurveyPoll _survey = new(time);
+    private readonly NodeTracks _tracks = new(time);
     private readonly long _began = time.GetTimestamp();
     private IReadOnlyList<(PeerReport Peer, AdminTarget Target)> _others = [];
     private ClusterSnapshot _last = new(0, [], null, 0);
@@ -39,7 +40,8 @@ internal sealed class ClusterPoll(ConsoleCluster cluster, TimeProvider time) : I
             [.. answers.Select(answer => answer with { Before = Earlier(answer, before) })],
             ring,
             _notAsked);
-        return _last = await _survey.CompleteAsync(moment, beside, cancellationToken);
+        var tracks = await _tracks.UpdateAsync(_admin, moment, cancellationToken);
+        return _last = await _survey.CompleteAsync(moment with { Tracks = tracks }, beside, cancellationToken);
     }
 
     public void Dispose()

@@ -17,6 +17,9 @@ internal sealed record ClusterSnapshot(long Number, IReadOnlyList<NodeAnswer> An
 
     public ProcessorsReport? Processors { get; init; }
 
+    /// <summary>Each member's recent metrics, including those that a member reported before it stopped answering.</summary>
+    public IReadOnlyList<NodeTrack> Tracks { get; init; } = [];
+
     /// <summary>The time of the poll.</summary>
     public DateTimeOffset Now { get; init; }
 

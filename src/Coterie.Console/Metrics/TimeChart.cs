@@ -1,4 +1,5 @@
 using System.Globalization;
+using Coterie.Host.Admin.History;
 using Coterie.WebConsole.Cluster;
 
 namespace Coterie.WebConsole.Metrics;
@@ -39,8 +40,13 @@ internal sealed record TimeChart(ChartTopic Topic, double Top, IReadOnlyList<Tim
         {
             Path = string.Concat(pieces.Select(static points => $"M{string.Join('L', points)}")),
             Dots = string.Concat(pieces.Where(static points => points.Count == 1).Select(static points => $"M{points[0]}h0.1")),
+            IsSilent = track.IsSilent,
+            End = track is { IsSilent: true, Samples: [.., var last] } ? $"M{XOf(last)} 0V{Height}" : null,
         };
     }
+
+    private static string XOf(HistorySample sample) =>
+        (Width * (1 - (sample.SecondsAgo / NodeTrack.ReachSeconds))).ToString("0.#", CultureInfo.InvariantCulture);
 
     /// <summary>Splits a line's points into segments wherever a sample is missing or has no value.</summary>
     private static List<List<string>> PiecesOf(ChartTopic topic, NodeTrack track, double top)
@@ -60,7 +66,7 @@ internal sealed record TimeChart(ChartTopic Topic, double Top, IReadOnlyList<Tim
                 pieces.Add([]);
             }
 
-            pieces[^1].Add(string.Create(CultureInfo.InvariantCulture, $"{Width * (1 - (sample.SecondsAgo / NodeTrack.ReachSeconds)):0.#} {Height * (1 - (value / top)):0.#}"));
+            pieces[^1].Add(string.Create(CultureInfo.InvariantCulture, $"{XOf(sample)} {Height * (1 - (value / top)):0.#}"));
             before = sample.SecondsAgo;
         }
 
@@ -76,6 +82,12 @@ internal sealed record TimeLine(string Name, int Number, double? Now, double? Pe
 
     /// <summary>The SVG path for isolated samples, which the line cannot show.</summary>
     public required string Dots { get; init; }
+
+    /// <inheritdoc cref="NodeTrack.IsSilent"/>
+    public bool IsSilent { get; init; }
+
+    /// <summary>The SVG path of a vertical mark at the last sample of a node that does not answer; null for any other node.</summary>
+    public string? End { get; init; }
 
     /// <summary>CSS classes for colour and dashes. Dashes keep overlapping lines visible and distinguishable without colour.</summary>
     public string Class => $"trend-line {ClusterText.OwnerClass(Number)} dash-{Number % 3}";

@@ -14,11 +14,12 @@ public sealed class MetricsChartsTests : BunitContext
 {
     private readonly FakeWatch _watch = new();
     private readonly FakeTimeProvider _time = new();
+    private readonly NodeTracks _tracks;
 
     public MetricsChartsTests()
     {
         Services.AddSingleton<IClusterWatch>(_watch);
-        Services.AddSingleton<TimeProvider>(_time);
+        _tracks = new NodeTracks(_time);
     }
 
     private static CancellationToken Cancel => Xunit.TestContext.Current.CancellationToken;
@@ -34,7 +35,7 @@ public sealed class MetricsChartsTests : BunitContext
             RequestsPerSecond = 20, ErrorsPerSecond = 0.5, Reads = new(0.25, 12.5), Writes = new(2, 30), HintsWaiting = 1_200, DiskBytes = 5 << 20, SecondsSinceEqual = 75, PairsNeverEqual = 2,
         }]);
 
-        var charts = Show(FakeSnapshots.Answer(1) with { Target = node.Address });
+        var charts = await ShowAsync(FakeSnapshots.Answer(1) with { Target = node.Address });
 
         Assert.Equal(
             [
@@ -59,7 +60,7 @@ public sealed class MetricsChartsTests : BunitContext
         await using var young = await FakeAdmin.StartAsync(Cancel);
         older.HistoryStatus = refusal;
 
-        var charts = Show(
+        var charts = await ShowAsync(
             FakeSnapshots.Answer(1) with { Target = older.Address },
             FakeSnapshots.Silent(2),
             FakeSnapshots.Answer(3) with { Target = young.Address, Status = FakeSnapshots.Status(3) with { UptimeSeconds = 4 } });
@@ -74,16 +75,43 @@ public sealed class MetricsChartsTests : BunitContext
     {
         await using var node = await FakeAdmin.StartAsync(Cancel);
         node.History = new HistoryReport(10, [Sample(0, 7)]);
-        var charts = Show(FakeSnapshots.Answer(1) with { Target = node.Address });
+        var charts = await ShowAsync(FakeSnapshots.Answer(1) with { Target = node.Address });
 
-        _watch.Publish(FakeSnapshots.Of(FakeSnapshots.Silent(1)));
-        await Until.TrueAsync("the sample is no longer of now", () =>
-        {
-            _time.Advance(TimeSpan.FromSeconds(5));
-            return Row(charts) == "node1|–|7/s";
-        });
+        _watch.Publish(await PollAsync(FakeSnapshots.Silent(1)));
 
-        Assert.EndsWith("node1 does not answer.", charts.Find("#gaps").TextContent, StringComparison.Ordinal);
+        await charts.WaitForAssertionAsync(() => Assert.Equal("node1|no answer|7/s", Row(charts)));
+        Assert.Contains("node1 does not answer. A vertical red line", charts.Find("#gaps").TextContent, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_track_of_a_dead_node_is_dropped_once_it_is_no_longer_a_member()
+    {
+        await using var node = await FakeAdmin.StartAsync(Cancel);
+        var survivor = FakeSnapshots.Answer(1, 2) with { Target = node.Address };
+        await PollAsync(survivor, FakeSnapshots.Answer(2, 2) with { Target = node.Address });
+
+        var whileDown = await PollAsync(survivor, FakeSnapshots.Silent(2));
+        var afterRemoval = await PollAsync(survivor with { Status = FakeSnapshots.Status(1, 1) }, FakeSnapshots.Silent(2));
+
+        Assert.Equal(["node1", "node2"], whileDown.Tracks.Select(static track => track.Name));
+        Assert.Equal(["node1"], afterRemoval.Tracks.Select(static track => track.Name));
+    }
+
+    [Theory]
+    [InlineData(1, 1)]
+    [InlineData(2, 0)]
+    public async Task Earlier_samples_are_kept_only_if_the_same_node_comes_back(int id, int samples)
+    {
+        await using var node = await FakeAdmin.StartAsync(Cancel);
+        var answer = FakeSnapshots.Answer(1) with { Target = node.Address };
+        node.History = new HistoryReport(10, [Sample(0, 7)]);
+        await PollAsync(answer);
+        await PollAsync(FakeSnapshots.Silent(1));
+        node.History = new HistoryReport(10, []);
+
+        var moment = await PollAsync(answer with { Status = FakeSnapshots.Status(id) });
+
+        Assert.Equal(samples, Assert.Single(moment.Tracks).Samples.Count);
     }
 
     [Fact]
@@ -111,21 +139,29 @@ public sealed class MetricsChartsTests : BunitContext
     {
         await using var cluster = await PatientCluster.StartAsync(2);
         using var poll = new ClusterPoll(new ConsoleCluster([new ConsoleNode("node1", cluster.Nodes[0].ContactPoint, cluster.Nodes[0].AdminAddress)]), TimeProvider.System);
-        using var admin = new AdminClient(TimeSpan.FromSeconds(30));
 
         await Until.TrueAsync("both nodes tell their history", async () =>
-            await NodeTracks.AskAsync(admin, await poll.AskAsync(Cancel), Cancel) is [{ PeriodSeconds: 10 }, { PeriodSeconds: 10 }]);
+            (await poll.AskAsync(Cancel)).Tracks is [{ PeriodSeconds: 10 }, { PeriodSeconds: 10 }]);
     }
 
     private static HistorySample Sample(double secondsAgo, double requests) => new() { SecondsAgo = secondsAgo, RequestsPerSecond = requests };
 
     private static string Row(IRenderedComponent<MetricsCharts> charts) => string.Join('|', charts.Find("#trend-requests tbody tr").Children.Select(static cell => cell.TextContent));
 
-    private IRenderedComponent<MetricsCharts> Show(params NodeAnswer[] answers)
+    /// <summary>Returns the snapshot of a poll with these replies, five seconds after the previous one.</summary>
+    private async Task<ClusterSnapshot> PollAsync(params NodeAnswer[] answers)
+    {
+        using var admin = new AdminClient(TimeSpan.FromSeconds(30));
+        var moment = FakeSnapshots.Of(answers);
+        _time.Advance(TimeSpan.FromSeconds(5));
+        return moment with { Tracks = await _tracks.UpdateAsync(admin, moment, Cancel) };
+    }
+
+    private async Task<IRenderedComponent<MetricsCharts>> ShowAsync(params NodeAnswer[] answers)
     {
         var charts = Render<MetricsCharts>();
-        _watch.Publish(FakeSnapshots.Of(answers));
-        charts.WaitForState(() => charts.FindAll("[aria-busy]").Count == 0);
+        _watch.Publish(await PollAsync(answers));
+        await charts.WaitForStateAsync(() => charts.FindAll("[aria-busy]").Count == 0);
         return charts;
     }
 }
