@@ -44,16 +44,24 @@ public sealed class EveryPageTests(ConsoleInBrowser console)
     }
 
     [Fact]
-    public async Task A_page_links_to_its_section_of_the_guide_and_a_guide_looks_right_on_a_phone()
+    public async Task A_page_links_to_its_guide_and_a_guide_looks_right_on_a_phone()
     {
         await using var page = await console.OpenAsync("repair", ConsoleInBrowser.PhoneWidth);
         await page.Page.GetByRole(AriaRole.Link, new() { Name = "About this page" }).ClickAsync();
-        await Expect(page.Page.Locator(".guide #repair")).ToBeInViewportAsync();
+        await Expect(page.Page.Locator(".guide h1")).ToHaveTextAsync("Comparing replicas");
 
         await page.Page.GetByRole(AriaRole.Link, new() { Name = "three safety nets" }).ClickAsync();
-        await Expect(page.Page.Locator(".guide h1")).ToBeInViewportAsync();
+        await Expect(page.Page.Locator(".guide #repair-is-automatic")).ToBeInViewportAsync();
         await Expect(page.Page.Locator(".guide img")).Not.ToHaveJSPropertyAsync("naturalWidth", 0);
         await PageChecks.AreRightInBothThemesAsync(page, "guide", ConsoleInBrowser.PhoneWidth);
+    }
+
+    [Fact]
+    public async Task A_link_to_a_section_of_a_guide_scrolls_to_it()
+    {
+        await using var page = await console.OpenAsync("schema", ConsoleInBrowser.PhoneWidth);
+        await page.Page.GetByRole(AriaRole.Link, new() { Name = "About this page" }).ClickAsync();
+        await Expect(page.Page.Locator(".guide #browsing-the-schema")).ToBeInViewportAsync();
     }
 
     [Theory]

@@ -38,10 +38,38 @@ public sealed partial class GuideTests
         }
 
         Assert.Empty(broken);
-        Assert.All(
-            pages.Where(static page => page != "lab"), page => Assert.Contains("docs/guide/console#", read[page], StringComparison.Ordinal));
         Assert.Contains("docs/guide/three-nets.svg", read.Keys);
         Assert.Empty(GuideFiles.Pages.Except(read.Keys));
+    }
+
+    [Theory]
+    [InlineData("", "quorum")]
+    [InlineData("cluster", "cluster")]
+    [InlineData("repair", "repair")]
+    [InlineData("query", "query")]
+    [InlineData("schema", "query#browsing-the-schema")]
+    [InlineData("metrics", "metrics")]
+    [InlineData("api-docs", "api")]
+    public async Task A_page_links_to_the_guide_that_describes_it(string page, string guide)
+    {
+        await using var console = await ConsoleOverSocket.StartAsync();
+
+        var html = await console.Client.GetStringAsync(console.Address($"/{page}"), Cancel);
+
+        Assert.Contains($"href=\"docs/guide/console/{guide}\">About this page", html, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_index_opens_with_a_path_for_newcomers() => Assert.Equal(
+        ["docs/guide/console", "docs/guide/tables", "docs/guide/dotnet", "docs/guide/deploy", "docs/guide/troubleshooting"],
+        (await LinksOfIndexAsync()).Take(5));
+
+    [Fact]
+    public async Task The_index_lists_every_entry_page()
+    {
+        var entryPages = GuideFiles.Pages.Where(static page => page.Split('/') is [_, _] or [_, "guide", _]);
+
+        Assert.Empty(entryPages.Except(await LinksOfIndexAsync()));
     }
 
     [Fact]
@@ -66,6 +94,13 @@ public sealed partial class GuideTests
         using var answer = await console.Client.GetAsync(console.Address(path), Cancel);
         Assert.Equal(HttpStatusCode.NotFound, answer.StatusCode);
         Assert.Contains("There is no such page", await answer.Content.ReadAsStringAsync(Cancel), StringComparison.Ordinal);
+    }
+
+    private static async Task<IEnumerable<string>> LinksOfIndexAsync()
+    {
+        await using var console = await ConsoleOverSocket.StartAsync();
+        var html = await console.Client.GetStringAsync(console.Address("/docs"), Cancel);
+        return GuideLink().Matches(html).Select(static link => link.Groups[1].Value).Where(static address => address != "docs");
     }
 
     [GeneratedRegex("(?:href|src)=\"(docs[^\"]*)\"")]
