@@ -165,11 +165,8 @@ public sealed record HintLine(string For, IReadOnlyList<string> At, long Count, 
 /// <param name="Failure">The error of the last failed comparison; null if none failed.</param>
 public sealed record TableLine(string Keyspace, string Table, double? SecondsSinceEqual, string? Worst, int Pairs, int PairsNever, string? Failure)
 {
-    /// <summary>Whether rows have several copies. There may still be no pairs, if the nodes that compare them do not reply.</summary>
-    public bool IsReplicated { get; init; }
-
-    /// <summary>Whether the table's keyspace is leader-based. Its replicas are not compared in pairs.</summary>
-    public bool IsLeaderBased { get; init; }
+    /// <summary>Why the table has no pairs of replicas, as text to show in place of a time; null if it has some.</summary>
+    public string? WhyNoPairs { get; init; }
 }
 
 [JsonSourceGenerationOptions(System.Text.Json.JsonSerializerDefaults.Web, UseStringEnumConverter = true)]

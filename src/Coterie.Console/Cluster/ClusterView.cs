@@ -209,7 +209,7 @@ internal static class ClusterView
     private static List<TableLine> Tables(ClusterSnapshot moment, Dictionary<string, string> names) =>
     [
         .. TablePairs.Of(moment.Answers.Where(static answer => answer.Status is not null).Select(static answer => (answer.Name, answer.Status!)))
-            .Select(pairs => TableOf(pairs, names, moment.Placement))
+            .Select(pairs => TableOf(pairs, names))
             .OrderByDescending(static table => table.Failure is not null)
             .ThenByDescending(static table => table.PairsNever > 0)
             .ThenByDescending(static table => table.SecondsSinceEqual ?? -1)
@@ -217,7 +217,7 @@ internal static class ClusterView
             .ThenBy(static table => table.Table, StringComparer.Ordinal),
     ];
 
-    private static TableLine TableOf(TablePairs pairs, Dictionary<string, string> names, PlacementReport? placement) => new(
+    private static TableLine TableOf(TablePairs pairs, Dictionary<string, string> names) => new(
         pairs.Keyspace,
         pairs.Table,
         pairs.SecondsSinceEqual,
@@ -226,7 +226,6 @@ internal static class ClusterView
         pairs.NeverEqual,
         pairs.Failed.FirstOrDefault() is { Pair: { } failed } first ? TablePairs.Named($"{first.By} could not compare with {failed.Peer}: {failed.Failure}", names) : null)
     {
-        IsReplicated = pairs.IsReplicated,
-        IsLeaderBased = placement?.LeaderBased.Contains(pairs.Keyspace) ?? false,
+        WhyNoPairs = pairs.WhyNoPairs,
     };
 }

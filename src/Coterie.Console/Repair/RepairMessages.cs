@@ -27,8 +27,8 @@ public sealed record RepairNode(string Id, string Name, bool Answers, bool Up);
 /// <param name="Failure">The error of the last failed comparison; null if none failed.</param>
 public sealed record RepairTable(string Keyspace, string Name, int Pairs, double? SecondsSinceEqual, string? Failure)
 {
-    /// <summary>Whether rows have several copies. There may still be no pairs, if the nodes that compare them do not reply.</summary>
-    public bool IsReplicated { get; init; }
+    /// <summary>Why the table has no pairs of replicas, as text to show in place of a time; null if it has some.</summary>
+    public string? WhyNoPairs { get; init; }
 }
 
 /// <param name="At">The node that stores the hints.</param>

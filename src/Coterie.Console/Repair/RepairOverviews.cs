@@ -31,20 +31,16 @@ internal static class RepairOverviews
                     where target.Hints is { Count: > 0 }
                     select new RepairHints(
                         names.GetValueOrDefault(status.Node, status.Node), names.GetValueOrDefault(target.Id, target.Id), target.Hints!.Count, target.Hints.Bytes, target.Hints.OldestSeconds);
-        var pairs = statuses.SelectMany(static status => status.Tables).SelectMany(static table => table.Pairs, static (table, pair) => (table.Keyspace, table.Table, Pair: pair))
-            .ToLookup(static one => (one.Keyspace, one.Table), static one => one.Pair);
+        var pairs = TablePairs.Of(statuses.Select(static status => (status.Node, status)))
+            .ToDictionary(static table => (table.Keyspace, table.Table));
         var tables = latest.Tables.OrderBy(static table => table.Keyspace, StringComparer.Ordinal).ThenBy(static table => table.Table, StringComparer.Ordinal)
-            .Take(TablesMax).Select(table => Table(table, [.. pairs[(table.Keyspace, table.Table)]]));
+            .Take(TablesMax).Select(table => Table(pairs[(table.Keyspace, table.Table)]));
         return new RepairOverview(nodes, [.. tables], latest.Tables.Count, [.. hints]);
     }
 
-    private static RepairTable Table(TableReport table, List<PairReport> pairs) => new(
-        table.Keyspace,
-        table.Table,
-        pairs.Count,
-        pairs.Count == 0 || pairs.Any(static pair => pair.SecondsSinceEqual is null) ? null : pairs.Max(static pair => pair.SecondsSinceEqual),
-        pairs.FirstOrDefault(static pair => pair.Failure is not null)?.Failure)
-    {
-        IsReplicated = table.IsReplicated,
-    };
+    private static RepairTable Table(TablePairs table) =>
+        new(table.Keyspace, table.Table, table.Pairs.Count, table.SecondsSinceEqual, table.Failed.FirstOrDefault().Pair?.Failure)
+        {
+            WhyNoPairs = table.WhyNoPairs,
+        };
 }

@@ -1,3 +1,4 @@
+using Coterie.Host.Admin;
 using Coterie.Host.Admin.Trees;
 using Coterie.WebConsole.Schema;
 using Microsoft.AspNetCore.Components;
@@ -45,8 +46,7 @@ public sealed partial class TreeComparison
 
     private bool HasNoPairs => !_hasDefault && Overview.Tables.Count == Overview.TablesTotal;
 
-    private bool AreReplicasMissing =>
-        Overview.Tables.Any(static table => table.IsReplicated) && Overview.Nodes.Any(static node => !node.Answers);
+    private bool AreReplicasMissing => Overview.Tables.Any(static table => table.WhyNoPairs == TablePairs.NodesSilent);
 
     public Task CompareAsync(ComparedReplicas replicas)
     {

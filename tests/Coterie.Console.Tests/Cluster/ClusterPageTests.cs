@@ -68,14 +68,14 @@ public sealed class ClusterPageTests : BunitContext
 
     [Theory]
     [InlineData(true, true, "unknown while nodes do not answer")]
-    [InlineData(true, false, "not compared yet")]
+    [InlineData(true, false, "no comparison reported")]
     [InlineData(false, true, "one copy: nothing to compare")]
     public void A_table_without_pairs_of_replicas_says_why(bool isReplicated, bool areNodesSilent, string expected)
     {
         TableReport[] tables = [new("shop", "cart", []) { IsReplicated = isReplicated }];
 
         var page = Show(areNodesSilent
-            ? OnlyNode1(FakeSnapshots.Status(1, 3, 2, 3) with { Tables = tables })
+            ? OnlyNode1(FakeSnapshots.Status(1, 3, 2, 3) with { Tables = tables, Version = "0.12.0" })
             : WithNode2(FakeSnapshots.Status(2) with { Tables = tables }));
 
         Assert.Equal(expected, page.Find("#equal [data-label=equal]").TextContent);
@@ -84,10 +84,9 @@ public sealed class ClusterPageTests : BunitContext
     [Fact]
     public void A_leader_based_table_is_not_shown_as_waiting_for_a_comparison()
     {
-        var moment = WithNode2(FakeSnapshots.Status(2) with { Tables = [new("ledger", "entry", []) { IsReplicated = true }] });
-        var placement = new PlacementReport("c", 7, new QuorumReport([FakeSnapshots.Id(1)], 1, 1), []) { LeaderBased = ["ledger"] };
+        TableReport[] tables = [new("ledger", "entry", []) { IsReplicated = true, IsLeaderBased = true }];
 
-        var page = Show(moment with { Placement = placement });
+        var page = Show(WithNode2(FakeSnapshots.Status(2) with { Tables = tables }));
 
         Assert.Equal("leader-based: kept in sync by a log", page.Find("#equal [data-label=equal]").TextContent);
     }

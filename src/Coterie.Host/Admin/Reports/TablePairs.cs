@@ -7,6 +7,9 @@ namespace Coterie.Host.Admin;
 /// <param name="Pairs">The replica pairs, each with the display name of the node that compares it.</param>
 public sealed record TablePairs(string Keyspace, string Table, IReadOnlyList<(string By, PairReport Pair)> Pairs)
 {
+    /// <summary>The value of <see cref="WhyNoPairs"/> when the nodes that compare the table may be down.</summary>
+    internal const string NodesSilent = "unknown while nodes do not answer";
+
     /// <summary>Says why the table has no pairs, in place of a time. Null if it has some.</summary>
     public string? WhyNoPairs { get; init; }
 
@@ -43,7 +46,7 @@ public sealed record TablePairs(string Keyspace, string Table, IReadOnlyList<(st
         string Explain(List<TableReport> tables) =>
             areCopiesKnown && !tables.Exists(static table => table.IsReplicated) ? "one copy: nothing to compare"
             : tables.Exists(static table => table.IsLeaderBased) ? "leader-based: kept in sync by a log"
-            : areNodesSilent ? "unknown while nodes do not answer"
+            : areNodesSilent ? NodesSilent
             : "no comparison reported";
     }
 
