@@ -39,18 +39,20 @@ internal static class GroupTable
     [
         group.Id,
         group.Leader ?? "none",
-        string.Join('\n', group.Members.Zip(group.Applied).Where(member => member.First != group.Leader)
-            .Select(member => member.First + Remark(group.Committed - member.Second))),
-        $"{group.Applied.Count(applied => group.Committed - applied <= NormalLagMax)} of {group.Members.Count}",
+        string.Join('\n', Remarks(group).Where(member => member.Name != group.Leader).Select(static member => member.Name + member.Remark)),
+        $"{Remarks(group).Count(static member => member.Remark is null)} of {group.Members.Count}",
     ];
 
     private static bool IsHealthy(GroupView group) =>
-        group.Leader is not null && group.Applied.All(applied => group.Committed - applied <= NormalLagMax);
+        group.Leader is not null && Remarks(group).All(static member => member.Remark is null);
 
-    private static string Remark(long? lag) => lag switch
-    {
-        null => " (no answer)",
-        > NormalLagMax => $" ({lag} log entries behind)",
-        _ => "",
-    };
+    /// <summary>Each member with the reason why it is not up to date, or with null if it is.</summary>
+    private static IEnumerable<(string Name, string? Remark)> Remarks(GroupView group) =>
+        group.Members.Zip(group.Applied, (name, applied) => (name, (group.Committed - applied) switch
+        {
+            null => " (no answer)",
+            _ when group.Recovering.Contains(name) => " (recovering lost data)",
+            > NormalLagMax and var lag => $" ({lag} log entries behind)",
+            _ => null,
+        }));
 }

@@ -10,10 +10,14 @@ namespace Coterie.Cli.Status;
 /// <param name="Applied">Each member's applied index, in the order of <paramref name="Members"/>; null if it does not respond.</param>
 internal sealed record GroupView(string Id, IReadOnlyList<string> Members, string? Leader, long Term, long Committed, IReadOnlyList<long?> Applied)
 {
+    /// <summary>The members that are recovering lost data. Their copies may be incomplete, whatever their applied index is.</summary>
+    public IReadOnlyList<string> Recovering { get; init; } = [];
+
     public static IReadOnlyList<GroupView> Of(IReadOnlyList<NodeView> views, Func<PeerReport, string> nameOf)
     {
         var names = views.ToDictionary(static view => view.Node.Id, view => nameOf(view.Node), StringComparer.Ordinal);
         var leaders = new GroupLeaders(views.Select(static view => view.Report).OfType<StatusReport>());
+        var recovering = views.Where(static view => view.Report?.Incomplete > 0).Select(view => nameOf(view.Node)).ToList();
         return
         [
             .. from view in views
@@ -21,7 +25,9 @@ internal sealed record GroupView(string Id, IReadOnlyList<string> Members, strin
                from one in view.Report!.Groups
                group (view.Node.Id, Group: one) by one.Id into members
                orderby members.Key
-               select Of(members.Key, members.ToDictionary(static one => one.Id, static one => one.Group, StringComparer.Ordinal), leaders, names),
+               let reports = members.ToDictionary(static one => one.Id, static one => one.Group, StringComparer.Ordinal)
+               let state = Of(members.Key, reports, leaders, names)
+               select state with { Recovering = [.. state.Members.Intersect(recovering)] },
         ];
     }
 

@@ -40,6 +40,7 @@ public readonly record struct Handshake(
     private const int ChecksumBytes = 4;
     private const byte HoldsFormatLevelFlag = 1;
     private const byte TimeWasConfirmedFlag = 2;
+    private const byte FirstByteOfTls = 0x16;
     private const int FlagsAt = EncodedBytes - ChecksumBytes;
     private const int ListensAtAt = FlagsAt + 1;
     private const int PrefixBytes = 10;
@@ -129,7 +130,9 @@ public readonly record struct Handshake(
         var magic = Math.Min(bytes.Length, Magic.Length);
         if (!bytes[..magic].SequenceEqual(Magic[..magic]))
         {
-            throw new MalformedDataException("What connected is not a node of a Coterie cluster.");
+            throw new MalformedDataException(bytes[0] == FirstByteOfTls
+                ? "The other side uses TLS, but Peer:Tls is Off here."
+                : "What connected is not a node of a Coterie cluster.");
         }
 
         size = SizeOf(bytes);

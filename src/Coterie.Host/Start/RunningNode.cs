@@ -105,7 +105,12 @@ internal sealed partial class RunningNode : IAsyncDisposable
         _network = new SocketNetwork(logging, time, descriptors.CqlConnections + descriptors.IncomingPeers, loops: options.Cores);
         _audit = options.AuditFile is { } auditFile ? new AuditFile(auditFile, time, logging.CreateLogger<AuditFile>()) : null;
         var audit = _audit as IAuditLog ?? NoAudit.Instance;
-        var certificates = options.Tls.Files is { } pem ? new NodeCertificates(pem, time, logging.CreateLogger<NodeCertificates>()) : null;
+        var certificates = options.Tls.Files is not { } pem ? null
+            : new NodeCertificates(pem, time, logging.CreateLogger<NodeCertificates>())
+            {
+                PeerHosts = () =>
+                    options.Tls.Peers < PeerTls.Offered ? [] : PeerNames(nodeOptions).Prepend($"{options.PeerAddress.Address}"),
+            };
         INetwork Bound(IPEndPoint? listening) => listening is null ? _network : new BoundNetwork(_network, listening);
         INetwork Secured(INetwork plain, TlsOptions tls) => certificates is null ? plain
             : new TlsNetwork(plain, tls, certificates, options.PeerAddress, time, logging.CreateLogger<TlsNetwork>())

@@ -46,7 +46,7 @@ internal sealed class ReplicaRequests(IMessenger messenger, NodeId self, TimeSpa
 
             if (reply.Status != ReplyStatus.Overloaded || attempt == AttemptsMax)
             {
-                throw new ExchangeFailedException($"{node} answered {verb} with {reply.Status}.");
+                throw new ExchangeFailedException($"The request {verb} to {node} failed ({reply.Status}).");
             }
         }
     }

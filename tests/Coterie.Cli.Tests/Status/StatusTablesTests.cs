@@ -91,6 +91,7 @@ public sealed class StatusTablesTests
     {
         GroupView healthy = new("g", ["a", "b"], "b", 1, 300, [290, 300]), behind = healthy with { Applied = [5, 300] };
 
+        Assert.Equal(["g", "b", "a (recovering lost data)", "1 of 2"], GroupTable.Row(healthy with { Recovering = ["a"] }));
         Assert.Equal("Raft groups of leader-based keyspaces: 2 of 2 healthy, led by b", GroupTable.Summary([healthy, healthy]));
         Assert.Contains(
             ": 1 of 3 healthy", GroupTable.Summary([healthy, behind, healthy with { Leader = null }]), StringComparison.Ordinal);

@@ -9,6 +9,13 @@ public sealed class AvailabilityTests
     public void A_healthy_cluster_needs_no_sentence() => Assert.Empty(Sentences(new FakeCluster()));
 
     [Fact]
+    public void Two_copies_get_the_advice_that_one_failure_stops_QUORUM()
+    {
+        Assert.Equal("only-two-copies", Assert.Single(new FakeCluster(2).Survey.Advice()).Kind);
+        Assert.Empty(new FakeCluster(3).Survey.Advice());
+    }
+
+    [Fact]
     public void With_one_of_three_nodes_down_both_levels_work() =>
         Assert.Equal(["In shop, writes and reads still work at ONE and QUORUM"], Sentences(new FakeCluster().Kill(2)));
 

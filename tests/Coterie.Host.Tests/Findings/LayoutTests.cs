@@ -41,7 +41,10 @@ public sealed class LayoutTests
         };
 
         Assert.Equal(
-            ["The loss of a would stop all requests for some or all keys of near; all writes to bank: it has half or more of the copies"],
+            [
+                "The loss of a would stop all requests for some or all keys of near; all writes to bank: it has half or more of the copies",
+                "The failure of one node would stop QUORUM for near: there are only two copies, and a quorum needs both",
+            ],
             AdviceOf(cluster));
     }
 

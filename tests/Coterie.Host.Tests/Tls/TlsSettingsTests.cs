@@ -82,6 +82,16 @@ public sealed class TlsSettingsTests : IDisposable
     }
 
     [Fact]
+    public void The_key_of_another_certificate_is_refused()
+    {
+        using var own = _maker.MakeNode(_authority, ["127.0.0.1"], Year);
+        using var other = _authority.GetECDsaPrivateKey()!;
+        File.WriteAllText(PathOf("other.key"), other.ExportPkcs8PrivateKeyPem());
+        var problem = Assert.Single(Read(own, [_authority], "Required", $"--Tls:Key={PathOf("other.key")}").Problems);
+        Assert.EndsWith("other.key does not belong to this certificate", problem, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_malformed_revocation_list_is_refused()
     {
         using var own = _maker.MakeNode(_authority, ["127.0.0.1"], Year);

@@ -27,8 +27,10 @@ public sealed class CertificateTests : IDisposable
         await using var third = await nodes[2].StartUpAsync(settings[2]);
         await ExpectAsync("can be stopped now", "status", "--can-stop");
 
-        await File.WriteAllTextAsync(PathOf($"{nodes[0].Address}.key"), "half of a key");
-        await ExpectAsync($"{nodes[0].Cql} would not start again", "status", "--can-stop");
+        File.Copy(PathOf($"{nodes[1].Address}.key"), PathOf($"{nodes[0].Address}.key"), overwrite: true);
+        await ExpectAsync("does not belong to this certificate", "status", "--can-stop");
+        File.Copy(PathOf($"{nodes[1].Address}.pem"), PathOf($"{nodes[0].Address}.pem"), overwrite: true);
+        await ExpectAsync($"is not valid for its address {nodes[0].Address}", "status");
 
         // This certificate is within its dates, so only a new connection shows that the peers reject it.
         Issue(nodes[0], foreign);

@@ -148,6 +148,7 @@ public sealed class AdminClient : IDisposable
             if (!reply.IsSuccessStatusCode)
             {
                 var reason = (await reply.Content.ReadAsStringAsync(cancellationToken)).Trim();
+                reason = reason.Length > 0 ? reason : $"HTTP status {(int)reply.StatusCode} without a reason; see the node's log";
                 throw reply.StatusCode == HttpStatusCode.GatewayTimeout
                     ? new IOException(reason)
                     : new AdminRefusedException(admin, (int)reply.StatusCode, reason) { IsFromPeer = reply.Headers.Contains(AdminAnswer.ByHeader) };

@@ -9,8 +9,7 @@ namespace Coterie.Host.Admin.Findings;
 internal static class ConnectionFindings
 {
     public const string Renew = "Run `coterie cert node HOST --out NEW` where `authority.key` is. "
-        + "Copy the two files over the node's `Tls:Certificate` and `Tls:Key`; no restart is needed. "
-        + "If the authority expires, all nodes need a new one first.";
+        + "Copy the two files over the node's `Tls:Certificate` and `Tls:Key`; no restart is needed.";
 
     public const string MendFirst = "First mend the connections that fail.";
 
@@ -58,8 +57,8 @@ internal static class ConnectionFindings
 
     private static string Remedy(ConnectFailureKind kind, Deployment deployment) => kind switch
     {
-        ConnectFailureKind.Certificate => "Check that `Tls:Authorities` is the same on all nodes, "
-            + $"and renew the certificate that is not accepted. {Renew}",
+        ConnectFailureKind.Certificate =>
+            $"Renew the certificate that is not accepted. {Renew} If it is valid, compare `Tls:Authorities` on these nodes.",
         ConnectFailureKind.Closed => $"Compare `Peer:Tls` on these nodes, and read the log of the node that closes them{deployment.Log}. "
             + "If a proxy accepts its connections, that node may be down instead.",
         ConnectFailureKind.Version => "Start the older node with the version that the others run. `coterie format` shows the levels.",
@@ -85,18 +84,18 @@ internal static class ConnectionFindings
                 Outage = hasExpired,
                 Effect = $"New connections to {name} {(hasExpired ? "fail" : $"will fail in {Age((end - now).TotalSeconds)}")}",
                 Cause = $"it has a certificate that {(hasExpired ? "expired" : "expires")} on {day} (its own or an issuer's)",
-                Next = Renew,
+                Next = $"{Renew} If the authority expires, all nodes need a new one first.",
             };
         }
 
-        if (report.UnreadableCertificate is { } problem)
+        if (report.CertificateProblem is { } problem)
         {
             yield return new Finding
             {
-                Kind = FindingKinds.CertificateUnreadable,
-                Effect = $"{name} still uses its previous certificate, and would not start again",
+                Kind = FindingKinds.CertificateUnusable,
+                Effect = $"{name} could not rejoin the cluster after a restart",
                 Cause = problem,
-                Next = "Replace its `Tls:Certificate` and `Tls:Key` with a pair that belongs together, readable by the node's user.",
+                Next = Renew,
             };
         }
     }

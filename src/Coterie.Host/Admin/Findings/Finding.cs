@@ -49,7 +49,7 @@ internal static class FindingKinds
     public const string OldDisk = "old-disk";
     public const string ConfiguredAlone = "node-configured-alone";
     public const string CertificateExpires = "certificate-expires";
-    public const string CertificateUnreadable = "certificate-unreadable";
+    public const string CertificateUnusable = "certificate-unusable";
     public const string MoveStuck = "move-stuck";
     public const string NotCompared = "replicas-not-compared";
     public const string ReplicasDiffer = "replicas-differ";
@@ -58,6 +58,7 @@ internal static class FindingKinds
     public const string ProcessorBehind = "processor-behind";
     public const string BackupsFail = "backups-fail";
     public const string DatacenterNeeded = "datacenter-needed";
+    public const string TwoCopies = "only-two-copies";
     public const string SharedMachine = "copies-share-a-machine";
     public const string UnevenRacks = "uneven-racks";
     public const string UnusedCores = "unused-cores";

@@ -43,7 +43,22 @@ internal static class LayoutAdvice
 
         var losses = datacenters.Count > 1 ? datacenters.Select(same => LossOf(survey, placement, same.Key)) : [];
         return losses.Concat(datacenters.Select(same => UnevenRacks(placement, same.Key, [.. same])))
-            .Append(SharedMachines(survey, placement)).OfType<Finding>();
+            .Append(SharedMachines(survey, placement)).Append(TwoCopies(placement)).OfType<Finding>();
+    }
+
+    /// <summary>Finds keyspaces whose quorum is both of their copies, as can be left after the loss of a region.</summary>
+    private static Finding? TwoCopies(PlacementReport placement)
+    {
+        var keyspaces = placement.Layouts
+            .Where(static layout => layout.Level == "QUORUM" && layout.Quorums.Any(static quorum => quorum.Nodes.Count == 2))
+            .SelectMany(static layout => layout.Keyspaces).Order(StringComparer.Ordinal).ToList();
+        return keyspaces.Count == 0 ? null : new Finding
+        {
+            Kind = FindingKinds.TwoCopies,
+            Effect = $"The failure of one node would stop QUORUM for {List(keyspaces)}",
+            Cause = "there are only two copies, and a quorum needs both",
+            Next = "Keep three copies: add a node if there are only two, and raise the replication factor with `ALTER KEYSPACE`.",
+        };
     }
 
     private static Finding? SharedMachines(ClusterSurvey survey, PlacementReport placement)

@@ -113,7 +113,8 @@ internal static class NodeFindings
 
         if (member.IsRecovering)
         {
-            var remains = report.Incomplete > 0 ? $"{report.Incomplete} tables and groups of replicas remain" : "its Paxos state remains";
+            var remains =
+                report.Incomplete > 0 ? $"tables and groups of replicas to recover: {report.Incomplete}" : "its Paxos state remains";
             var giveUp = report.Incomplete > 0 ? "`coterie repair --accept-loss NODE`" : "`coterie replace` or `coterie remove`";
             yield return new Finding
             {

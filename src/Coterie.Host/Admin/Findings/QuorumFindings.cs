@@ -1,3 +1,4 @@
+using Coterie.Cluster.Transport;
 using Coterie.Model.Consistency;
 using static Coterie.Host.Admin.Findings.FindingText;
 
@@ -185,6 +186,14 @@ internal static class QuorumFindings
         var displaced = down.Find(static member => !member.Peer.HasAddress) is { } one
             ? $" Another member has the last address of {one.Name}."
             : "";
+        var foreign = survey.Reports.SelectMany(static report => report.ConnectFailures ?? [])
+            .Where(static failure => failure.Failure.Kind == ConnectFailureKind.OtherCluster)
+            .Select(static failure => failure.Node).ToList();
+        if (down.TrueForAll(member => foreign.Contains(member.Peer.Id)))
+        {
+            return $"{ConnectionFindings.MendFirst} If the other cluster's node is not {List(down)}, start that again.";
+        }
+
         var running = survey.Members.Where(static member => member.IsUp).Select(static member => member.Peer.MachineId).ToHashSet();
         var start = down.TrueForAll(member => running.Contains(member.Peer.MachineId))
             ? $"Read the log of the machine of {List(down)}, whose other nodes are up{survey.Deployment.Log}.{displaced}"

@@ -46,9 +46,10 @@ internal static class StopCheck
             yield return Reason("Connections that a restart closes could not be opened again", cause, ConnectionFindings.Renew);
         }
 
-        foreach (var member in survey.Members.Where(member => stopped.Contains(member) && member.Report?.UnreadableCertificate is not null))
+        foreach (var member in survey.Members.Where(member => stopped.Contains(member) && member.Report?.CertificateProblem is not null))
         {
-            yield return Reason($"{member.Name} would not start again", member.Report!.UnreadableCertificate!, "First mend those files.");
+            yield return Reason(
+                $"{member.Name} could not rejoin the cluster", member.Report!.CertificateProblem!, ConnectionFindings.Renew);
         }
     }
 

@@ -76,8 +76,8 @@ public sealed record StatusReport(
     /// <summary>When the reporting node's certificate or one of its issuers expires. Null if it has no certificate.</summary>
     public DateTimeOffset? CertificateEnds { get; init; }
 
-    /// <summary>Why the node cannot read its changed certificate files, so that it would not start again. Null if it can.</summary>
-    public string? UnreadableCertificate { get; init; }
+    /// <summary>Why the node's certificate files are unusable: they cannot be read, or are for another address. Null if neither.</summary>
+    public string? CertificateProblem { get; init; }
 
     /// <summary>Null if the reporting node has no address for backups, and has taken part in none since it started.</summary>
     public BackupReport? Backup { get; init; }

@@ -45,7 +45,7 @@ internal static class AdminRoutes
                         Version = ProductVersion.Text,
                         RunBy = (options.IsLab ? Deployment.Dev : Deployment.Here).Name,
                         CertificateEnds = certificates?.EndsAt,
-                        UnreadableCertificate = certificates?.Unreadable,
+                        CertificateProblem = certificates?.Problem,
                         Backup = BackupReport.Of(node.KnownBackups),
                         IsConfiguredAlone = !options.HasOthers && node.Metadata.CountMachines() > 1,
                         Cores = options.IsLab ? null : options.Cores,

@@ -25,6 +25,7 @@ internal sealed partial class NodeCertificates
     private readonly TrackedLock _gate = new();
     private Loaded _current;
     private UInt128 _seen;
+    private string? _unreadable;
     private long _lookedAt;
     private DateTimeOffset _warnedAt;
 
@@ -41,8 +42,20 @@ internal sealed partial class NodeCertificates
     /// <summary>When this node stops being trusted: the earliest expiry of its certificate and its issuers.</summary>
     public DateTimeOffset EndsAt => Current.FirstEnd.At;
 
-    /// <summary>Why the files cannot be read now; null if they can. The node uses the previous ones, but would not start again.</summary>
-    public string? Unreadable { get; private set; }
+    /// <summary>The hosts of which peers require one in this node's certificate. There are none if peers do not connect by TLS.</summary>
+    public Func<IEnumerable<string>> PeerHosts { get; init; } = static () => [];
+
+    /// <summary>Why the node could not rejoin its cluster after a restart with the present files; null if nothing is known.</summary>
+    public string? Problem
+    {
+        get
+        {
+            var (own, hosts) = (Current.Own.TargetCertificate, PeerHosts().ToList());
+            var isForOtherHost = hosts.Count > 0
+                && NamedEndPoint.Match(hosts, own, SslPolicyErrors.RemoteCertificateNameMismatch) != SslPolicyErrors.None;
+            return _unreadable ?? (isForOtherHost ? $"its certificate ({own.Subject}) is not valid for its address {hosts[0]}" : null);
+        }
+    }
 
     public Loaded Current
     {
@@ -122,13 +135,13 @@ internal sealed partial class NodeCertificates
                 LogRenewed(_current.Own.TargetCertificate.Subject, _current.FirstEnd.At.ToString("u", CultureInfo.InvariantCulture));
             }
 
-            Unreadable = null;
+            _unreadable = null;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            if (e.Message != Unreadable)
+            if (e.Message != _unreadable)
             {
-                LogNotRenewed(Unreadable = e.Message);
+                LogNotRenewed(_unreadable = e.Message);
             }
         }
     }
