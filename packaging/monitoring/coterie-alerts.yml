@@ -1,9 +1,26 @@
 # Rules for Prometheus: what somebody should look at, and where it says what to do.
+# The nodes of one cluster must share a job. An alert about a whole cluster keeps the labels cluster, namespace and job, where they
+# exist, because alerts are routed by them. Every other alert keeps all labels of its target.
 groups:
   - name: coterie
     rules:
+      # The first part finds a job whose nodes answered within the last day, even if its targets are gone.
+      # The second finds a job by its name, even if its nodes never answered.
+      - alert: CoterieClusterDown
+        expr: >-
+          (
+            group by (cluster, namespace, job) (last_over_time(coterie_metadata_epoch[1d]))
+            unless group by (cluster, namespace, job) (coterie_metadata_epoch)
+          )
+          or max by (cluster, namespace, job) (up{job=~".*coterie.*"}) == 0
+        for: 2m
+        labels: { severity: page }
+        annotations:
+          summary: "No node of {{ $labels.job }} answers Prometheus"
+          description: "All nodes are down, or none can be scraped. Until one answers, no other alert can fire for them."
+          runbook: docs/guide/troubleshooting.md#no-node-answers
       - alert: CoterieNodeDown
-        expr: max by (node) (coterie_node_up) == 0
+        expr: max by (cluster, namespace, job, node) (coterie_node_up) == 0
         for: 2m
         labels: { severity: page }
         annotations:
@@ -49,7 +66,7 @@ groups:
           summary: "{{ $labels.instance }} refuses more than 1 % of its requests because it is overloaded"
           runbook: docs/guide/troubleshooting.md#requests-fail
       - alert: CoterieSlow
-        expr: histogram_quantile(0.99, sum by (le, instance, kind) (rate(coterie_cql_request_seconds_bucket[5m]))) > 0.5
+        expr: histogram_quantile(0.99, rate(coterie_cql_request_seconds_bucket[5m])) > 0.5
         for: 10m
         labels: { severity: ticket }
         annotations:

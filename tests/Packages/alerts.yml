@@ -58,3 +58,48 @@ tests:
               summary: "More than 1 % of the requests to a fail, because replicas are down or slow"
               description: "coterie status says why."
               runbook: docs/guide/troubleshooting.md#requests-fail
+  - name: a cluster that is down pages, with the labels by which alerts are routed
+    interval: 1m
+    input_series:
+      # Pods that vanish, and their targets with them.
+      - { series: 'coterie_metadata_epoch{namespace="gone", job="gone/db", instance="a"}', values: 7x4 stale }
+      - { series: 'up{namespace="gone", job="gone/db", instance="a"}', values: 1x4 stale }
+      # Servers without Kubernetes, in a job with any name.
+      - { series: 'coterie_metadata_epoch{job="db", instance="a"}', values: 7x4 stale }
+      - { series: 'up{job="db", instance="a"}', values: 1x4 0x15 }
+      # Pods that never answered.
+      - { series: 'up{namespace="new", job="new/coterie", instance="a"}', values: 0x20 }
+      # One node of two is left.
+      - { series: 'coterie_metadata_epoch{job="coterie", instance="a"}', values: 7x20 }
+      - { series: 'coterie_metadata_epoch{job="coterie", instance="b"}', values: 7x4 stale }
+      - { series: 'up{job="coterie", instance="a"}', values: 1x20 }
+      - { series: 'up{job="coterie", instance="b"}', values: 1x4 0x15 }
+      # Another program.
+      - { series: 'up{job="web", instance="a"}', values: 0x20 }
+    promql_expr_test:
+      - expr: count by (namespace, job) (ALERTS{alertname="CoterieClusterDown", alertstate="firing", severity="page"})
+        eval_time: 15m
+        exp_samples:
+          - { labels: '{namespace="gone", job="gone/db"}', value: 1 }
+          - { labels: '{job="db"}', value: 1 }
+          - { labels: '{namespace="new", job="new/coterie"}', value: 1 }
+  - name: the rules that combine series keep the namespace
+    interval: 1m
+    input_series:
+      - { series: 'coterie_node_up{namespace="shop", job="db", instance="a", node="c"}', values: 0x20 }
+      - { series: 'coterie_node_up{namespace="shop", job="db", instance="b", node="c"}', values: 0x20 }
+      # Only one of two nodes sees this one as down.
+      - { series: 'coterie_node_up{namespace="shop", job="db", instance="a", node="d"}', values: 0x20 }
+      - { series: 'coterie_node_up{namespace="shop", job="db", instance="b", node="d"}', values: 1x20 }
+      - { series: 'coterie_cql_requests_total{namespace="shop", instance="a"}', values: 0+1000x20 }
+      - { series: 'coterie_cql_failures_total{namespace="shop", instance="a", reason="Failed"}', values: 0+50x20 }
+      - { series: 'coterie_cql_request_seconds_bucket{namespace="shop", instance="a", kind="read", le="0.5"}', values: 0+900x20 }
+      - { series: 'coterie_cql_request_seconds_bucket{namespace="shop", instance="a", kind="read", le="1"}', values: 0+1000x20 }
+      - { series: 'coterie_cql_request_seconds_bucket{namespace="shop", instance="a", kind="read", le="+Inf"}', values: 0+1000x20 }
+    promql_expr_test:
+      - expr: count by (alertname, namespace) (ALERTS{alertstate="firing"})
+        eval_time: 15m
+        exp_samples:
+          - { labels: '{alertname="CoterieNodeDown", namespace="shop"}', value: 1 }
+          - { labels: '{alertname="CoterieRequestsFail", namespace="shop"}', value: 1 }
+          - { labels: '{alertname="CoterieSlow", namespace="shop"}', value: 1 }
