@@ -1,5 +1,4 @@
 using System.Collections;
-using Microsoft.Extensions.Configuration;
 
 namespace Coterie.Host.Configuration;
 
@@ -45,8 +44,7 @@ internal sealed class SettingSources
     {
         try
         {
-            var root = new ConfigurationBuilder().AddJsonFile(Path.GetFullPath(path), optional: false, reloadOnChange: false).Build();
-            foreach (var (key, value) in root.AsEnumerable())
+            foreach (var (key, value) in SettingFile.Read(path))
             {
                 if (value is not null)
                 {
@@ -54,13 +52,13 @@ internal sealed class SettingSources
                 }
             }
         }
-        catch (FileNotFoundException)
+        catch (Exception e) when (e is FileNotFoundException or DirectoryNotFoundException)
         {
             _problems.Add($"{path}: there is no such file");
         }
-        catch (Exception e) when (e is InvalidDataException or IOException or UnauthorizedAccessException or FormatException)
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or FormatException)
         {
-            _problems.Add($"{path}: {Innermost(e)}");
+            _problems.Add($"{path}: {e.Message.ReplaceLineEndings(" ")}");
         }
     }
 
@@ -89,15 +87,5 @@ internal sealed class SettingSources
 
             All[argument[2..equals]] = new Setting(argument[(equals + 1)..], "command line");
         }
-    }
-
-    private static string Innermost(Exception error)
-    {
-        while (error.InnerException is not null)
-        {
-            error = error.InnerException;
-        }
-
-        return error.Message.ReplaceLineEndings(" ");
     }
 }
