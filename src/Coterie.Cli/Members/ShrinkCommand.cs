@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Globalization;
 using System.Net;
 using Coterie.Cli.Status;
 using Coterie.Host.Admin;
@@ -12,6 +13,9 @@ namespace Coterie.Cli.Members;
 /// </summary>
 internal static class ShrinkCommand
 {
+    /// <summary>The variable with the number of members so far. It is not an option, because earlier versions would refuse one.</summary>
+    private const string FromVariable = "COTERIE_SHRINK_FROM";
+
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
     public static Command Create()
@@ -25,18 +29,40 @@ internal static class ShrinkCommand
         };
         var command = new Command("shrink", "Of members with numbered names (db-0, db-1, ...), make all but the first N leave") { to };
         contact.AddTo(command);
-        command.SetAction((result, cancellationToken) => contact.RunAsync(
-            result, (client, admin) => RunAsync(client, admin, result.GetValue(to), cancellationToken), cancellationToken));
+        command.SetAction((result, cancellationToken) => RunAsync(contact, result, result.GetValue(to), cancellationToken));
         return command;
     }
 
-    private static async Task<int> RunAsync(AdminClient client, IPEndPoint contact, int count, CancellationToken cancellationToken)
+    /// <summary>Succeeds without a node if the number does not fall, so that a hook does not block the repair of a cluster.</summary>
+    private static async Task<int> RunAsync(AdminContact contact, ParseResult result, int count, CancellationToken cancellationToken)
     {
         if (count < 1)
         {
-            throw new FormatException("--to must be at least 1");
+            await Console.Error.WriteLineAsync("coterie: --to must be at least 1");
+            return ExitCodes.Usage;
         }
 
+        var hasAnswered = false;
+        var status = await contact.RunAsync(result, ShrinkIfAnsweredAsync, cancellationToken);
+        var isKnown = int.TryParse(Environment.GetEnvironmentVariable(FromVariable), CultureInfo.InvariantCulture, out var from);
+        if (hasAnswered || !isKnown || count < from)
+        {
+            return status;
+        }
+
+        Console.WriteLine($"No node answers, but none has to leave: the number goes from {from} to {count}");
+        return ExitCodes.Success;
+
+        async Task<int> ShrinkIfAnsweredAsync(AdminClient client, IPEndPoint admin)
+        {
+            await client.GetTextAsync(admin, "/healthz", cancellationToken);
+            hasAnswered = true;
+            return await ShrinkAsync(client, admin, count, cancellationToken);
+        }
+    }
+
+    private static async Task<int> ShrinkAsync(AdminClient client, IPEndPoint contact, int count, CancellationToken cancellationToken)
+    {
         await UntilRefilledAsync(client, contact, cancellationToken);
         var contactId = (await client.GetAsync(contact, "/api/status", AdminJson.Default.StatusReport, cancellationToken)).Node;
         try

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using System.Net;
+using Coterie.Host.Network;
 
 namespace Coterie.Host.Configuration;
 
@@ -258,7 +259,7 @@ internal sealed class SettingReader(IReadOnlyDictionary<string, Setting> setting
             return null;
         }
 
-        var address = name.Resolve(lookUp);
+        var address = name.Resolve(lookUp)?.Supported();
         if (address is null)
         {
             Report(key, setting, "does not resolve: no address is known for that name");

@@ -12,6 +12,10 @@ internal static class Wildcard
     public static bool Covers(this IPEndPoint address, IPEndPoint other) => address.Equals(other)
         || (address.Port == other.Port && address.IsWildcard() && (IsDualStack(address) || address.AddressFamily == other.AddressFamily));
 
+    /// <summary>Returns 0.0.0.0 in place of :: on a machine without IPv6, so that one configuration fits every machine.</summary>
+    public static IPEndPoint Supported(this IPEndPoint address) =>
+        IsDualStack(address) && !Socket.OSSupportsIPv6 ? new IPEndPoint(IPAddress.Any, address.Port) : address;
+
     /// <summary>Returns an IPv4 client's own address, which a dual-stack socket reports as ::ffff:a.b.c.d.</summary>
     public static IPAddress Unmapped(this IPAddress address) => address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address;
 

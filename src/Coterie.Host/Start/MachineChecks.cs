@@ -42,7 +42,7 @@ internal static class MachineChecks
 
     public static void CheckMemory(int nodes, long memoryBytes, List<string> problems)
     {
-        if (memoryBytes / nodes < MemoryOfNodeMin)
+        if (nodes > 1 && memoryBytes / nodes < MemoryOfNodeMin)
         {
             problems.Add($"Nodes is {nodes}, which leaves each node {ByteSize.Describe(memoryBytes / nodes)} of memory; "
                 + $"a node needs at least {ByteSize.Describe(MemoryOfNodeMin)}");

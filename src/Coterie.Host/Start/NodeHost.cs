@@ -45,7 +45,6 @@ public static partial class NodeHost
         nodes.ForEach(node => CheckEnvironment(node.Targets, problems));
         if (nodes.Count > 1)
         {
-            MachineChecks.CheckMemory(nodes.Count, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes, problems);
             if (supervise is null)
             {
                 problems.Add(OnlyOneNode);
@@ -120,6 +119,7 @@ public static partial class NodeHost
             nodes.AddRange(Enumerable.Range(2, first.Nodes - 1).Select(Read));
             MachineChecks.CheckApart(nodes.ConvertAll(static node => node.Targets), problems);
             MachineChecks.CheckNoneForgotten(first.DataDirectory, first.Nodes, problems);
+            MachineChecks.CheckMemory(nodes.Count, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes, problems);
         }
 
         return nodes;

@@ -36,7 +36,7 @@ internal static class AdminRoutes
         var routes = new SortedDictionary<string, AdminRoute>(StringComparer.Ordinal)
         {
             ["/healthz"] = (_, _) => new(Healthy(node)),
-            ["/readyz"] = (query, gone) => MachineReadiness.AnswerAsync(Ready(node, query), options, query, gone),
+            ["/readyz"] = (query, gone) => MachineReadiness.AnswerAsync(Ready(node, options, query), options, query, gone),
             ["/metrics"] = (_, _) => new(meter.Export()),
             ["/api/status"] = async (_, gone) => Json(
                 JsonSerializer.Serialize(
@@ -187,7 +187,7 @@ internal static class AdminRoutes
     private static AdminAnswer Healthy(CoterieNode node) =>
         node.Watchdog.Problem is { } problem ? AdminAnswer.Text(503, $"stuck: {problem}") : AdminAnswer.Text(200, "ok");
 
-    private static AdminAnswer Ready(CoterieNode node, IQueryCollection query)
+    private static AdminAnswer Ready(CoterieNode node, HostOptions options, IQueryCollection query)
     {
         var needsMajority = true;
         var isLocal = query["majority"] == "local";
@@ -204,6 +204,11 @@ internal static class AdminRoutes
         if (!node.IsServing)
         {
             return AdminAnswer.Text(503, "not ready: clients are not served yet");
+        }
+
+        if (options is { NeedsLogin: true, FirstRoleFile: not null } && node.Metadata.Roles.IsEmpty)
+        {
+            return AdminAnswer.Text(503, "not ready: the first role has not been created yet, so nobody can log in");
         }
 
         if (node.RefusesClients)
