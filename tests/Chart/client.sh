@@ -17,6 +17,13 @@ failing_nothing() {
     losing_nothing "$@" && same "$before" "$(failures)"
 }
 
+containers() { field '{.items[*].status.containerStatuses[*].containerID}' pod coterie-{0,1,2}; }
+
+restarting_nothing() {
+    local before
+    before="$(containers)" && failing_nothing "$@" && same "$before" "$(containers)"
+}
+
 start_client() {
     (lock_build && build build tests/Chart/Client) &&
         kube create configmap client --from-file artifacts/bin/Coterie.Chart.Client/release/coterie.dll &&

@@ -3,19 +3,13 @@
 source tests/Chart/release.sh
 source tests/Chart/client.sh
 
-options=(--set "dynamodb.enabled=true,console.enabled=true,config.Timeouts.Write=20s,config.Timeouts.Read=20s")
+options=(--set "dynamodb.enabled=true,console.enabled=true,config.Timeouts.Write=20s,config.Timeouts.Read=20s,minReadySeconds=0")
 
 secrets() { field '{.items[*].data}' secret coterie-{auth,authority,dynamodb,tls} | cksum; }
-containers() { field '{.items[*].status.containerStatuses[*].containerID}' pod coterie-{0,1,2}; }
-
-restarting_nothing() {
-    local before
-    before="$(containers)" && failing_nothing "$@" && same "$before" "$(containers)"
-}
 
 first_install() {
     kubectl label namespace "$namespace" pod-security.kubernetes.io/enforce=restricted &&
-        install && settled 3 && prints InitialNodes config && release test &&
+        install --wait && release test && settled 3 && prints InitialNodes config &&
         refuses TLS coterie 0 cql -e 'SELECT key FROM system.local'
 }
 
@@ -27,13 +21,27 @@ racks_are_zones() {
     done
 }
 
-scale() { upgrade --set "replicas=$1" "${@:2}" >/dev/null && settled "$1" && omits InitialNodes config; }
 roll_back() { release rollback 1 && settled 3; }
-restart() { kube rollout restart statefulset/coterie && settled 3; }
 
 reconfigure() {
     upgrade "${options[@]}" >/dev/null && settled 3 &&
         prints AWS_SECRET_ACCESS_KEY coterie 0 access-key create root --data /var/lib/coterie/data
+}
+
+# The first rollback would return to the revision with the wrong key. Helm leaves it pending, and the second ends that.
+mistype() {
+    local good
+    good="$(release status | sed -n 's/^REVISION: //p')"
+    refuses 'did you mean Timeouts:Write' upgrade --set config.Timeouts.Wirte=5s && omits Wirte config &&
+        refuses "Tls:Authorities.*cannot be used" upgrade --set tls.existingSecret=absent &&
+        refuses 'did you mean Timeouts:Write' release rollback && release rollback "$good"
+}
+
+# The steps of the guide. A mistyped key is among the reused values, so adding the right one does not help.
+cure_crash_loop() {
+    upgrade --no-hooks --set config.Timeouts.Wirte=5s >/dev/null && eventually prints 'not a known key' kube logs coterie-2 &&
+        refuses 'not a known key' upgrade --set config.Timeouts.Write=20s &&
+        upgrade --set config.Timeouts.Wirte=null >/dev/null && delete_unready && settled 3
 }
 
 renew() {
@@ -82,6 +90,22 @@ refill_slowly() {
 
 delete_pods() { kube delete pods "${nodes[@]}" && settled 5; }
 
+# Runs the hook $1 as a tool that uses `helm template` would, with replicas=$2, and prints the exit code of its first pod.
+rendered_hook() {
+    local pods=(pods --selector "job-name=coterie-$1") code='{.items[*].status.containerStatuses[0].state.terminated.exitCode}'
+    kube delete --ignore-not-found --cascade=foreground "job/coterie-$1" >/dev/null &&
+        release template "$chart" "${own_image[@]}" --set "replicas=$2" --show-only "templates/$1-hook.yaml" 2>/dev/null |
+        kube create --filename - >/dev/null &&
+        eventually prints '[0-9]' field "$code" "${pods[@]}" && field "$code" "${pods[@]}" &&
+        kube delete --cascade=foreground "job/coterie-$1" >/dev/null
+}
+
+sync_while_down() {
+    kube scale statefulset/coterie --replicas 0 && eventually omits '^pod/' kube get pods "${nodes[@]}" --output name &&
+        prints '^0$' rendered_hook check 5 && prints '^0$' rendered_hook shrink 5 && prints '^6[49]' rendered_hook shrink 4 &&
+        kube scale statefulset/coterie --replicas 5 && settled 5
+}
+
 reinstall() {
     local before
     before="$(secrets)" && uninstall && refuses 'a cluster of 5 nodes' install &&
@@ -89,13 +113,33 @@ reinstall() {
         omits InitialNodes config && same "$before" "$(secrets)" && release test
 }
 
-repair_install() {
+delete_data() {
     kube delete pod/client && uninstall && kube delete pvc --all && refuses 'its volume claims are gone' install &&
         kube delete configmap/coterie secret/coterie-{auth,authority} &&
-        kube create secret generic own --from-literal 'password=my own' &&
-        install --set replicas=1,auth.existingSecret=own,tls.existingSecret=coterie-tls,config.Timeouts.Write=soon &&
-        eventually prints Timeouts:Write kube logs coterie-0 &&
-        upgrade --set config.Timeouts.Write=20s && kube delete pods "${nodes[@]}" && settled 1 && release test
+        kube create secret generic own --from-literal 'password=my own'
+}
+
+alone=(--set "replicas=1,auth.existingSecret=own,tls.existingSecret=coterie-tls")
+
+# No host fits the first install's pods, so its claims stay unbound. The second has a wrong value, for the next step.
+retry_install() {
+    refuses 'deadline exceeded|timed out' install "${alone[@]}" --set replicas=3,nodeSelector.absent=label --wait --timeout 10s &&
+        uninstall && install "${alone[@]}" --set config.Timeouts.Write=soon && prints InitialNodes config
+}
+
+repair_install() {
+    eventually prints Timeouts:Write kube logs coterie-0 &&
+        upgrade --set config.Timeouts.Write=20s && delete_unready && settled 1 && release test
+}
+
+# The configuration still has the permission to found. First the claim is bound; then an unbound one has replaced it.
+install_after_data() {
+    local claim='{"apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": {"name": "data-coterie-0"},
+        "spec": {"accessModes": ["ReadWriteOnce"], "storageClassName": "absent", "resources": {"requests": {"storage": "1Gi"}}}}'
+    prints InitialNodes config && uninstall && kube delete pvc/data-coterie-{1,2} &&
+        omits InitialNodes install "${alone[@]}" --dry-run=server &&
+        kube delete pvc/data-coterie-0 && kube create --filename - <<<"$claim" &&
+        omits InitialNodes install "${alone[@]}" --dry-run=server
 }
 
 kubectl create namespace "$namespace" || exit
@@ -106,8 +150,10 @@ step "a client connects" start_client
 step "3 to 5 replicas: no request fails, and no pod restarts" restarting_nothing scale 5
 step "a rollback to the first install hands the data over" restarting_nothing roll_back
 step "a change of configuration: no request fails" failing_nothing reconfigure
+step "a mistyped key or secret is refused, and no pod restarts" restarting_nothing mistype
+step "without the hooks, a mistyped key fails one pod, and the guide's steps mend it" failing_nothing cure_crash_loop
 step "a renewed certificate: no request fails, and no pod restarts" restarting_nothing renew
-step "a rolling restart: no request fails" failing_nothing restart
+step "a rolling restart without minReadySeconds: no request fails" failing_nothing restart
 step "each pod in turn loses its volume, and refills" failing_nothing lose_volumes
 step "3 to 5 replicas, on old volumes" restarting_nothing scale 5
 step "5 to 3 replicas" restarting_nothing scale 3
@@ -116,5 +162,9 @@ step "scaling below the replication factor is refused before any node leaves" re
 step "kubectl scale by mistake: the service keeps its pods, and nothing is lost" losing_nothing scale_by_mistake
 step "a refilling node is healthy and not ready, and holds up an upgrade" losing_nothing refill_slowly
 step "all pods are deleted: nothing is lost" losing_nothing delete_pods
+step "while no node answers, rendered hooks pass unless replicas falls" losing_nothing sync_while_down
 step "uninstall and install: the data and the secrets are the same" losing_nothing reinstall
+step "an install is refused after its claims were deleted" delete_data
+step "an install may found a cluster after one whose claims were never bound" retry_install
 step "an upgrade repairs a failed first install, with existing secrets" repair_install
+step "an install may not found one if a claim was ever bound" install_after_data

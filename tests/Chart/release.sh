@@ -4,13 +4,15 @@
 
 namespace="coterie-test-$RANDOM$RANDOM"
 image="${COTERIE_IMAGE:-localhost/coterie:${version:?}}"
+own_image=(--set-string "image.repository=${image%:*},image.tag=${image##*:}")
 nodes=(--selector app.kubernetes.io/component=node)
 login=(--authority /secrets/ca.crt --user root --password-file /secrets/password)
 patience=300
+nodes_per_pod=1
 
 kube() { kubectl --namespace "$namespace" "$@"; }
 release() { helm --namespace "$namespace" "$1" coterie "${@:2}"; }
-install() { release install "${chart:?}" --set-string "image.repository=${image%:*},image.tag=${image##*:}" "$@"; }
+install() { release install "${chart:?}" "${own_image[@]}" "$@"; }
 upgrade() { release upgrade "$chart" --reset-then-reuse-values "$@"; }
 uninstall() { release uninstall && eventually omits '^pod/' kube get pods "${nodes[@]}" --output name; }
 field() { kube get "${@:2}" --output "jsonpath=$1"; }
@@ -25,12 +27,22 @@ eventually() {
     done
 }
 
-# Waits until there are $1 pods and as many members, or $2, all ready, and no ranges move.
+# Waits until there are $1 pods, all their nodes are ready members, and no ranges move.
 settled() {
+    local members=$(($1 * nodes_per_pod))
     kube rollout status statefulset/coterie --timeout "$((2 * patience))s" >/dev/null &&
         eventually prints "^$1 $1\$" field '{.status.replicas} {.status.availableReplicas}' statefulset/coterie &&
-        eventually prints "${2:-$1} of ${2:-$1} nodes ready" coterie 0 status &&
+        eventually prints "$members of $members nodes ready" coterie 0 status &&
         eventually omits 'joining|leaving' coterie 0 status
+}
+
+scale() { upgrade --set "replicas=$1" >/dev/null && settled "$1" && omits InitialNodes config; }
+restart() { kube rollout restart statefulset/coterie && settled 3; }
+
+# Kubernetes does not replace a pod that has never been ready, even after its template has been corrected.
+delete_unready() {
+    field '{range .items[*]}{.metadata.name} {.status.containerStatuses[0].ready}{"\n"}{end}' pods "${nodes[@]}" |
+        awk '$2 != "true" { print $1 }' | xargs --no-run-if-empty kubectl --namespace "$namespace" delete pod --ignore-not-found
 }
 
 # Each step builds on those before it, so the first failure ends the run.

@@ -76,3 +76,16 @@ for value in nodesPerPod=0 nodesPerPod=33; do
     check "the schema refuses $value" refuses nodesPerPod render --set "$value"
 done
 check "the number of nodes is not configured as a key" refuses 'the value nodesPerPod decides it' render --set config.Nodes=2
+check "the configuration is checked before any node leaves" prints 'pre-rollback,pre-upgrade.*hook-weight:-1.*check-config' \
+    compact check-hook
+check "the check gets the new configuration" prints 'coterie/config:.*Wirte' compact check-hook --set config.Timeouts.Wirte=5s
+check "it gets the memory limit of several nodes" prints 'limits:memory:2Gi' compact check-hook "${several[@]}"
+check "a first rendering has no upgrade hooks" omits pre-upgrade render "${own_secrets[@]}" --set newCluster=true
+check "the shrink hook learns the number of replicas so far" prints 'COTERIE_SHRINK_FROM.*key:replicas' compact shrink-hook
+for template in check-hook shrink-hook test; do
+    check "$template takes its resources from a value" prints 'cpu:2[^0-9]' compact "$template" --set hooks.resources.requests.cpu=2
+done
+check "no address is limited to IPv4" omits '0\.0\.0\.0' render "${everything[@]}" "${own_secrets[@]}"
+check "the nodes' names have an address of each family" prints PreferDualStack only services
+check "OpenShift can choose the user of every pod" omits 'runAsUser|runAsGroup|fsGroup:' \
+    render "${own_secrets[@]}" --set podSecurityContext.runAsUser=null,podSecurityContext.runAsGroup=null,podSecurityContext.fsGroup=null

@@ -4,7 +4,8 @@
 #        run.sh kubernetes    runs it on the cluster in KUBECONFIG, in a new namespace
 #        run.sh regions       runs two releases there as two data centres; COTERIE_BUSYBOX_IMAGE names the image that cuts them apart
 #        run.sh machines      runs several nodes in each pod there
-# That cluster needs a default storage class, and this checkout's image: localhost/coterie:VERSION, or COTERIE_IMAGE=REPOSITORY:TAG.
+# That cluster must enforce memory limits, and needs a default storage class that binds a claim only once its pod is scheduled.
+# It also needs this checkout's image: localhost/coterie:VERSION, or COTERIE_IMAGE=REPOSITORY:TAG.
 # shellcheck disable=SC2317 # The functions are called through check.
 set -uo pipefail
 root="$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/../.." && pwd)"

@@ -6,12 +6,12 @@ replicas: 3
 # The nodes in each pod: one for every four to six cores. They share its resources and its volume. It can be raised, but not lowered.
 nodesPerPod: 1
 
-# Whether empty nodes may found a cluster: true, false, or auto, which allows it only at the first install.
+# Whether empty nodes may found a cluster: true, false, or auto, which allows it only until a first install has got its volumes.
 # `helm template` cannot see earlier installs, so there auto means false.
 newCluster: auto
 
 # Nodes of the cluster's other data centres, as HOST:7000. With them, this release joins that cluster and never founds one.
-# See docs/guide/kubernetes.md#a-second-data-centre.
+# See docs/guide/kubernetes-regions.md#a-second-data-centre.
 join: []
 
 # These three cannot change after the first install. The cluster's name defaults to NAME.NAMESPACE.
@@ -27,7 +27,7 @@ image:
   # Names of secrets.
   pullSecrets: []
 
-# Further keys of docs/configuration.md, such as { Timeouts: { Write: 5s } }. A change restarts the pods one by one.
+# Further keys of docs/configuration.md, such as { Timeouts: { Write: 5s } }. A change is checked, and then restarts the pods one by one.
 config: {}
 
 auth:
@@ -102,6 +102,15 @@ resources:
   limits:
     memory: 2Gi
 
+# For the pods of the upgrade hooks and of `helm test`.
+hooks:
+  resources:
+    requests:
+      cpu: 250m
+      memory: 128Mi
+    limits:
+      memory: 256Mi
+
 zones:
   # Each node takes its host's zone as its rack. This needs a ClusterRole that reads Kubernetes' nodes.
   asRacks: true
@@ -114,8 +123,9 @@ spread:
   hosts: ScheduleAnyway
   zones: ScheduleAnyway
 
-# How long a restarted pod must be ready before the next one stops. Drivers reconnect in this time.
+# How long a restarted pod must be ready before a rollout goes on. Kubernetes ignores it before 1.34, and no request depends on it.
 minReadySeconds: 15
+# At least 30 are given. A pod serves for the first 15, while drivers connect to the pod that restarted before it.
 terminationGracePeriodSeconds: 60
 
 # Both need the Prometheus Operator's resource definitions.
@@ -127,6 +137,7 @@ prometheus:
   # A secret with the key `token`, for reading metrics. Without one, a token is generated.
   existingSecret: ""
 
+# For all pods. On OpenShift, set runAsUser, runAsGroup and fsGroup to null.
 podSecurityContext:
   runAsNonRoot: true
   runAsUser: 10001

@@ -28,6 +28,11 @@ securityContext:
   capabilities: { drop: [ ALL ] }
 {{- end -}}
 
+{{/* The resources of hooks and of the test. With --reuse-values from an earlier chart, the value hooks is missing. */}}
+{{- define "coterie.hookResources" -}}
+{{ (.Values.hooks | default .Values).resources | default dict | toYaml }}
+{{- end -}}
+
 {{/* A pod that runs one command against the cluster, as the first role. Takes a list: the root context, then the arguments. */}}
 {{- define "coterie.commandPod" -}}
 {{- $root := first . -}}
@@ -42,9 +47,12 @@ containers:
       - {{ printf "--user=%s" $root.Values.auth.username | quote }}
       - --password-file=/secrets/password
       - --authority=/secrets/ca.crt
-    resources:
-      requests: { cpu: 50m, memory: 128Mi }
-      limits: { memory: 256Mi }
+    {{- if eq (index . 1) "shrink" }}
+    env:
+      - name: COTERIE_SHRINK_FROM
+        valueFrom: { configMapKeyRef: { name: {{ include "coterie.name" $root }}, key: replicas, optional: true } }
+    {{- end }}
+    resources: {{- include "coterie.hookResources" $root | nindent 6 }}
     volumeMounts:
       - { name: secrets, mountPath: /secrets, readOnly: true }
 volumes:

@@ -21,3 +21,28 @@ data: {{- toYaml .data | nindent 2 }}
 {{- $value := lookup "v1" "Secret" $root.Release.Namespace $name | dig "data" $key (index . 3 | b64enc) -}}
 {{- include "coterie.secret" (dict "root" $root "name" $name "data" (dict $key $value)) -}}
 {{- end -}}
+
+{{/*
+The secrets that a node finds in /secrets, as a YAML list.
+hasSample marks those that an upgrade may generate only after its hooks, so the check hook uses a sample in their place.
+*/}}
+{{- define "coterie.secretFiles" -}}
+- name: {{ include "coterie.authSecret" . | quote }}
+  items: [ { key: password, path: password } ]
+- name: {{ include "coterie.tlsSecret" . | quote }}
+  items: [ { key: tls.crt, path: tls.crt }, { key: tls.key, path: tls.key }, { key: ca.crt, path: ca.crt } ]
+{{- if .Values.dynamodb.enabled }}
+- name: {{ include "coterie.dynamodbSecret" . | quote }}
+  items: [ { key: key-file, path: key-file } ]
+  hasSample: {{ not .Values.dynamodb.existingSecret }}
+{{- end }}
+{{- with .Values.backup.authoritySecret }}
+- name: {{ quote . }}
+  items: [ { key: ca.crt, path: s3-ca.crt } ]
+{{- end }}
+{{- if .Values.prometheus.podMonitor }}
+- name: {{ include "coterie.metricsSecret" . | quote }}
+  items: [ { key: token, path: token } ]
+  hasSample: {{ not .Values.prometheus.existingSecret }}
+{{- end }}
+{{- end -}}

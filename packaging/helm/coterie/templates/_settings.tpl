@@ -9,15 +9,15 @@ Nodes: {{ .Values.nodesPerPod }}
 {{- if .Values.zones.asRacks }}
 RackFile: /zone/name
 {{- end }}
-Cql: { Address: "0.0.0.0:9042", Tls: Required }
+Cql: { Address: "[::]:9042", Tls: Required }
 Peer: { Tls: Required }
 Tls: { Certificate: /secrets/tls.crt, Key: /secrets/tls.key, Authorities: /secrets/ca.crt }
 Authentication: { Enabled: true, FirstRoleName: {{ quote .Values.auth.username }}, FirstRoleFile: /secrets/password }
 {{- if .Values.dynamodb.enabled }}
-DynamoDb: { Address: "0.0.0.0:8000", KeyFile: /secrets/key-file }
+DynamoDb: { Address: "[::]:8000", KeyFile: /secrets/key-file }
 {{- end }}
 {{- if .Values.console.enabled }}
-Console: { Address: "0.0.0.0:9080" }
+Console: { Address: "[::]:9080" }
 {{- end }}
 {{- if .Values.prometheus.podMonitor }}
 Metrics: { TokenFile: /secrets/token }
@@ -59,4 +59,31 @@ S3:
   {{- with get $instead (lower $key) }}{{ fail (printf "config.%s cannot be set: the value %s decides it" $key .) }}{{ end -}}
 {{- end -}}
 {{- mergeOverwrite (include "coterie.ownSettings" . | fromYaml) .Values.config | toJson -}}
+{{- end -}}
+
+{{/* The nodes' configuration file, as JSON. */}}
+{{- define "coterie.config" -}}
+{{- $nodes := .Values.join | default list -}}
+{{- range until (int .Values.replicas) -}}
+  {{- $nodes = append $nodes (printf "%s-%d.%s:7000" (include "coterie.name" $) . (include "coterie.nodeDomain" $)) -}}
+{{- end -}}
+{{- $key := ternary "InitialNodes" "Join" (eq (include "coterie.mayFound" .) "true") -}}
+{{- set (include "coterie.settings" . | fromJson) $key (uniq $nodes) | toPrettyJson -}}
+{{- end -}}
+
+{{/* A node's environment variables. The variable POD must come before them. */}}
+{{- define "coterie.environment" -}}
+- { name: COTERIE__Peer__Address, value: "[::]:7000" }
+- { name: COTERIE__Admin__Address, value: "[::]:9180" }
+- { name: COTERIE__Peer__Advertise, value: "$(POD).{{ include "coterie.nodeDomain" . }}:7000" }
+- { name: COTERIE__Cql__Advertise, value: "$(POD).{{ include "coterie.nodeDomain" . }}:9042" }
+# A node that has left stays out when its container restarts, and joins again in a new pod.
+- { name: COTERIE__RejoinToken, valueFrom: { fieldRef: { fieldPath: metadata.uid } } }
+{{- with .Values.backup.existingSecret }}
+- { name: AWS_ACCESS_KEY_ID, valueFrom: { secretKeyRef: { name: {{ quote . }}, key: AWS_ACCESS_KEY_ID } } }
+- { name: AWS_SECRET_ACCESS_KEY, valueFrom: { secretKeyRef: { name: {{ quote . }}, key: AWS_SECRET_ACCESS_KEY } } }
+{{- end }}
+{{- with .Values.extraEnv }}
+{{ toYaml . }}
+{{- end }}
 {{- end -}}

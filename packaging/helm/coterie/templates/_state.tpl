@@ -17,6 +17,28 @@
 {{- $found -}}
 {{- end -}}
 
+{{/*
+Whether a first install ended before any node had a volume: each founder's claim is unbound, and is the one that this install created.
+A later claim may have replaced one with data, so it must be at most half a minute younger than the ConfigMap.
+*/}}
+{{- define "coterie.wasNeverBound" -}}
+{{- $name := include "coterie.name" . -}}
+{{- $founders := (include "coterie.lastConfig" . | fromJson).InitialNodes | default list -}}
+{{- if $founders -}}
+  {{- $installed := (lookup "v1" "ConfigMap" .Release.Namespace $name).metadata.creationTimestamp -}}
+  {{- $latest := toDate "2006-01-02T15:04:05Z07:00" $installed | dateModify "30s" | unixEpoch | int64 -}}
+  {{- $original := 0 -}}
+  {{- $isAnyOther := false -}}
+  {{- range (lookup "v1" "PersistentVolumeClaim" .Release.Namespace "").items -}}
+    {{- if regexMatch (printf "^data-%s-[0-9]+$" $name) .metadata.name -}}
+      {{- $created := toDate "2006-01-02T15:04:05Z07:00" .metadata.creationTimestamp | unixEpoch | int64 -}}
+      {{- if or .spec.volumeName (gt $created $latest) }}{{ $isAnyOther = true }}{{ else }}{{ $original = add1 $original }}{{ end -}}
+    {{- end -}}
+  {{- end -}}
+  {{- if and (not $isAnyOther) (ge $original (len $founders)) }}true{{ end -}}
+{{- end -}}
+{{- end -}}
+
 {{/* The configuration of the last install or upgrade, as JSON. It outlasts an uninstall. */}}
 {{- define "coterie.lastConfig" -}}
 {{- lookup "v1" "ConfigMap" .Release.Namespace (include "coterie.name" .) | dig "data" "coterie.json" "{}" -}}
@@ -63,6 +85,8 @@ Without a ready pod, it is the last configuration's value.
   {{- if and $last.InitialNodes (le (len $last.InitialNodes) (int .Values.replicas)) (not (include "coterie.hasReadyPod" .)) -}}
     true
   {{- end -}}
+{{- else if include "coterie.wasNeverBound" . -}}
+  true
 {{- else if and (include "coterie.canLookUp" .) (not (include "coterie.hasClaims" .)) -}}
   {{- if or $last (lookup "v1" "Secret" .Release.Namespace (printf "%s-authority" $name)) -}}
     {{- fail (cat $name "was installed here before, but its volume claims are gone. Set newCluster=true to start without data,"
@@ -70,6 +94,11 @@ Without a ready pod, it is the last configuration's value.
   {{- end -}}
   true
 {{- end -}}
+{{- end -}}
+
+{{/* Tools that use `helm template` may run upgrade hooks before the first install too, so there are none while it may found a cluster. */}}
+{{- define "coterie.hasHooks" -}}
+{{- if or (include "coterie.canLookUp" .) (not (include "coterie.mayFound" .)) }}true{{ end -}}
 {{- end -}}
 
 {{/* Refuses to generate what a new data centre must share with the cluster that it joins. */}}
@@ -87,7 +116,7 @@ Without a ready pod, it is the last configuration's value.
 {{/* Refuses values that do not fit the data on the volumes. */}}
 {{- define "coterie.checkAgainstData" -}}
 {{- $last := include "coterie.lastConfig" . | fromJson -}}
-{{- if and $last (include "coterie.hasClaims" .) -}}
+{{- if and $last (include "coterie.hasClaims" .) (not (include "coterie.wasNeverBound" .)) -}}
   {{- $count := include "coterie.lastReplicas" . | int -}}
   {{- if and .Release.IsInstall (lt (int .Values.replicas) $count) -}}
     {{- fail (cat (printf "The retained volumes hold a cluster of %d nodes: install with replicas=%d, then scale down." $count $count)

@@ -5,12 +5,6 @@
     {{- fail (printf "replicas must be a multiple of zones.count, %d: a zone with fewer nodes puts more on each of them" .) -}}
   {{- end -}}
 {{- end -}}
-{{- $nodes := .Values.join | default list -}}
-{{- range until (int .Values.replicas) -}}
-  {{- $nodes = append $nodes (printf "%s-%d.%s:7000" (include "coterie.name" $) . (include "coterie.nodeDomain" $)) -}}
-{{- end -}}
-{{- $mayFound := eq (include "coterie.mayFound" .) "true" -}}
-{{- $config := set (include "coterie.settings" . | fromJson) (ternary "InitialNodes" "Join" $mayFound) (uniq $nodes) -}}
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -20,7 +14,9 @@ metadata:
   annotations:
     helm.sh/resource-policy: keep
 data:
-  {{- if not $mayFound }}
+  {{- if not (include "coterie.mayFound" .) }}
   # These nodes only join an existing cluster. The value newCluster=true lets them found one.
   {{- end }}
-  coterie.json: | {{- toPrettyJson $config | nindent 4 }}
+  coterie.json: | {{- include "coterie.config" . | nindent 4 }}
+  # The shrink hook reads this before an upgrade replaces it.
+  replicas: {{ int .Values.replicas | quote }}

@@ -7,6 +7,8 @@ metadata:
   labels: {{- include "coterie.labels" . | nindent 4 }}
 spec:
   clusterIP: None
+  # With two families, a name must have both addresses: a node advertises its IPv4 address, and its peers must resolve the same.
+  ipFamilyPolicy: PreferDualStack
   publishNotReadyAddresses: true
   selector: {{- include "coterie.selector" . | nindent 4 }}
   ports:

@@ -1,8 +1,8 @@
-{{- /* An upgrade that removes no pod must be able to repair a cluster in which no node answers. */ -}}
+{{- /* An upgrade that removes no pod must be able to repair a cluster in which no node answers.
+  Without lookups the hook always runs, and the command decides that by COTERIE_SHRINK_FROM. */ -}}
 {{- $isDown := and (include "coterie.canLookUp" .) (not (include "coterie.hasReadyPod" .)) -}}
 {{- $shrinks := lt (int .Values.replicas) (include "coterie.lastReplicas" . | int) -}}
-{{- /* Tools that use `helm template` may run upgrade hooks before the first install too. */ -}}
-{{- if or (include "coterie.canLookUp" .) (not (include "coterie.mayFound" .)) -}}
+{{- if include "coterie.hasHooks" . -}}
 apiVersion: batch/v1
 kind: Job
 metadata:

@@ -27,7 +27,8 @@ spec:
     spec:
       {{- include "coterie.pod" . | nindent 6 }}
       serviceAccountName: {{ include "coterie.account" . }}
-      terminationGracePeriodSeconds: {{ .Values.terminationGracePeriodSeconds }}
+      # The pause of preStop is part of this time, and must leave a node enough to drain.
+      terminationGracePeriodSeconds: {{ max 30 .Values.terminationGracePeriodSeconds }}
       {{- with .Values.priorityClassName }}
       priorityClassName: {{ quote . }}
       {{- end }}
@@ -77,16 +78,7 @@ spec:
           args: [ start, --config, /etc/coterie/coterie.json ]
           env:
             - { name: POD, valueFrom: { fieldRef: { fieldPath: metadata.name } } }
-            - { name: COTERIE__Peer__Address, value: "$(POD).{{ include "coterie.nodeDomain" . }}:7000" }
-            - { name: COTERIE__Admin__Address, value: "$(POD).{{ include "coterie.nodeDomain" . }}:9180" }
-            - { name: COTERIE__Cql__Advertise, value: "$(POD).{{ include "coterie.nodeDomain" . }}:9042" }
-            # A node that has left stays out when its container restarts, and joins again in a new pod.
-            - { name: COTERIE__RejoinToken, valueFrom: { fieldRef: { fieldPath: metadata.uid } } }
-            {{- with .Values.backup.existingSecret }}
-            - { name: AWS_ACCESS_KEY_ID, valueFrom: { secretKeyRef: { name: {{ quote . }}, key: AWS_ACCESS_KEY_ID } } }
-            - { name: AWS_SECRET_ACCESS_KEY, valueFrom: { secretKeyRef: { name: {{ quote . }}, key: AWS_SECRET_ACCESS_KEY } } }
-            {{- end }}
-            {{- with .Values.extraEnv }}{{ toYaml . | nindent 12 }}{{ end }}
+            {{- include "coterie.environment" . | nindent 12 }}
           ports:
             {{- range include "coterie.ports" (list . "cql" "peer" "admin" "dynamodb") | fromJsonArray }}
             - { name: {{ .name }}, containerPort: {{ .port }} }
@@ -114,8 +106,9 @@ spec:
             periodSeconds: 3
             timeoutSeconds: 5
           lifecycle:
-            # The service drops the pod before the node closes its ports.
-            preStop: { sleep: { seconds: 5 } }
+            # The node serves on while the service drops this pod, and while drivers connect to the pod that restarted before it.
+            # minReadySeconds cannot ensure the latter: evictions ignore it, and before Kubernetes 1.34 so do rollouts of parallel pods.
+            preStop: { sleep: { seconds: 15 } }
           resources: {{- toYaml .Values.resources | nindent 12 }}
           volumeMounts:
             - { name: data, mountPath: /var/lib/coterie }
@@ -133,26 +126,8 @@ spec:
           projected:
             defaultMode: 0440
             sources:
-              - secret:
-                  name: {{ include "coterie.authSecret" . }}
-                  items: [ { key: password, path: password } ]
-              - secret:
-                  name: {{ include "coterie.tlsSecret" . }}
-                  items: [ { key: tls.crt, path: tls.crt }, { key: tls.key, path: tls.key }, { key: ca.crt, path: ca.crt } ]
-              {{- if .Values.dynamodb.enabled }}
-              - secret:
-                  name: {{ include "coterie.dynamodbSecret" . }}
-                  items: [ { key: key-file, path: key-file } ]
-              {{- end }}
-              {{- with .Values.backup.authoritySecret }}
-              - secret:
-                  name: {{ quote . }}
-                  items: [ { key: ca.crt, path: s3-ca.crt } ]
-              {{- end }}
-              {{- if .Values.prometheus.podMonitor }}
-              - secret:
-                  name: {{ include "coterie.metricsSecret" . }}
-                  items: [ { key: token, path: token } ]
+              {{- range include "coterie.secretFiles" . | fromYamlArray }}
+              - secret: { name: {{ quote .name }}, items: {{ toJson .items }} }
               {{- end }}
         {{- if .Values.zones.asRacks }}
         - { name: zone, emptyDir: {} }
