@@ -3,7 +3,7 @@ using Coterie.Model.Threading;
 
 namespace Coterie.Backups.Catalog;
 
-/// <summary>Tracks the latest backups and the last error at <c>Backup:To</c>, or the backups at any address if that is not set.</summary>
+/// <summary>Tracks the latest backups and the last error at <c>Backup:To</c>. Without that setting, any address counts.</summary>
 public sealed class KnownBackups(BackupOptions options, TimeProvider time)
 {
     private const int WrittenMax = 1_024;

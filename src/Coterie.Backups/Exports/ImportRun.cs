@@ -126,7 +126,7 @@ internal sealed class ImportRun(ImportRequest request, BackupContext node) : Tra
             batch.Clear();
             Report("importing", written, (double)written / Math.Max(export.Items, 1));
 
-            // Leave the thread that acknowledged the last write.
+            // Yield, so that the next batch is not read on the thread that acknowledged the last write.
             await Task.Yield();
         }
     }

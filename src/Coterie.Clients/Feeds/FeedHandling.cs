@@ -19,7 +19,7 @@ internal sealed record FeedHandling<T>(
     Func<IAsyncEnumerable<T>, CancellationToken, Task>? Rebuild,
     FeedFailurePolicy OnFailure)
 {
-    /// <summary>Creates a handling in which the same handler serves all shards.</summary>
+    /// <summary>Uses one handler for all shards.</summary>
     public FeedHandling(
         BatchHandler<T> handle, int batchSize, Func<IAsyncEnumerable<T>, CancellationToken, Task>? rebuild, FeedFailurePolicy onFailure)
         : this((_, follow, stop) => follow(handle, stop), batchSize, rebuild, onFailure)

@@ -5,7 +5,7 @@ using Coterie.Model.Items;
 
 namespace Coterie.Dynamo.PartiQL;
 
-/// <summary>Parses one PartiQL statement. docs/guide/partiql.md has the grammar.</summary>
+/// <summary>Parses one PartiQL statement. docs/guide/partiql/syntax.md has the grammar.</summary>
 internal sealed class StatementParser(StatementReader reader, ValueParser values)
 {
     /// <param name="request">The object with the members <c>Statement</c> and <c>Parameters</c>.</param>

@@ -158,8 +158,8 @@ internal sealed class MachineSettings(SettingReader settings, IDictionary<string
     }
 
     /// <summary>
-    /// Makes the node, if it is empty, join on its neighbours' machine. It follows a neighbour that is a member. If there is none, all
-    /// follow the first node, which waits for no neighbour and may form a cluster.
+    /// Configures an empty node to join as part of the same machine as the other local nodes. It joins beside one that is already a
+    /// member, or else beside the first node, which waits for no other and may form a cluster.
     /// </summary>
     private void JoinBesideNeighbour(MachineNode own, ImmutableArray<MachineNode> nodes)
     {

@@ -4,7 +4,9 @@ using Coterie.Model.Types;
 
 namespace Coterie.Model.Feeds;
 
-/// <summary>The names of a feed's read-only tables and of their own columns. docs/guide/feed.md says what each column holds.</summary>
+/// <summary>
+/// The names of a feed's read-only tables and of their own columns. docs/guide/feed/records.md says what each column holds.
+/// </summary>
 public static class FeedNames
 {
     public const string RecordsSuffix = "_feed";

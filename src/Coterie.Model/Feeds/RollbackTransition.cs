@@ -40,8 +40,8 @@ internal sealed class RollbackTransition(BreakFeeds change, int feedsLeft)
     private bool IsNamed(FeedOptions feed) => change.Feeds.Contains((feed.Id, feed.Offset));
 
     /// <summary>
-    /// Closes the open stream, and adds a new one if the table is live and the limits allow. This replaces a
-    /// break, which streams do not have.
+    /// Closes the open stream, and adds a new one if the table is live and the limits allow. Streams cannot have breaks, so the new
+    /// stream marks the rollback instead.
     /// </summary>
     private ImmutableArray<ItemStream> Replaced(ImmutableArray<ItemStream> streams, ItemStream open, bool isLive)
     {

@@ -83,7 +83,7 @@ public static class Companions
         return new AlterTable(copy.Keyspace, copy.Name, IfExists: false, new SetTableOptions(new() { Feed = feed }, GivenOptions.None));
     }
 
-    /// <summary>The table, and those of its companions that hold rows but are not listed in the metadata.</summary>
+    /// <summary>The table, and the pending and log tables of its feeds, which the metadata does not list.</summary>
     internal static IEnumerable<TableSchema> WithDerived(TableSchema table) =>
         [table, .. table.Feeds.SelectMany(static feed => new[] { feed.Pending, feed.Log })];
 

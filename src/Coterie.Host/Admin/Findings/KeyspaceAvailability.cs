@@ -51,7 +51,7 @@ internal sealed record KeyspaceAvailability(
         _ => member.WriteTrouble,
     };
 
-    /// <summary>Why the member cannot count toward a Raft group's majority. That includes the recovery of a lost store.</summary>
+    /// <summary>Why the member cannot count toward a Raft group's majority, as it cannot while it recovers a lost store.</summary>
     private static Trouble? VoteTrouble(Member member) => WriteTrouble(member) ?? member.ReadTrouble;
 
     /// <summary>Computes, for each consistency level, the fraction of the keys for which enough replicas are available.</summary>
