@@ -12,7 +12,7 @@ groups:
             group by (cluster, namespace, job) (last_over_time(coterie_metadata_epoch[1d]))
             unless group by (cluster, namespace, job) (coterie_metadata_epoch)
           )
-          or max by (cluster, namespace, job) (up{job=~".*coterie.*"}) == 0
+          or max by (cluster, namespace, job) (up{job=~"(.*/)?[^/]*coterie[^/]*"}) == 0
         for: 2m
         labels: { severity: page }
         annotations:
@@ -40,7 +40,7 @@ groups:
         labels: { severity: ticket }
         annotations:
           summary: "{{ $labels.instance }} has not yet recovered all the data that it lost"
-          description: "Until then it answers no reads of that data. See docs/guide/repair.md."
+          description: "Until then it answers no reads of that data. See docs/guide/repair/lost-disk.md."
           runbook: docs/guide/troubleshooting.md#node-incomplete
       - alert: CoterieFeedBehind
         expr: coterie_feed_backlog_oldest_seconds > 60
@@ -48,7 +48,7 @@ groups:
         labels: { severity: ticket }
         annotations:
           summary: "The change feed of {{ $labels.keyspace }}.{{ $labels.table }} is {{ $value | humanizeDuration }} behind on {{ $labels.instance }}"
-          description: "Its readers get the writes late. Start the nodes that are down, or reduce the load. See docs/guide/feed.md."
+          description: "Its readers get the writes late. Start the nodes that are down, or reduce the load. See docs/guide/feed/guarantees.md."
           runbook: docs/guide/troubleshooting.md#feed-behind
       - alert: CoterieRequestsFail
         expr: sum without (reason) (rate(coterie_cql_failures_total{reason!="Overloaded"}[2m])) > 0.01 * rate(coterie_cql_requests_total[2m])
@@ -107,7 +107,7 @@ groups:
         labels: { severity: ticket }
         annotations:
           summary: "The disk of {{ $labels.instance }} is nearly full"
-          description: "Less than 512 MiB are free. Free space, clear snapshots, drop a table or add a node."
+          description: "Less than a tenth of it is free, or less than 512 MiB. Free space, clear snapshots, drop a table or add a node."
           runbook: docs/guide/troubleshooting.md#disk-full
       - alert: CoterieDiskFull
         expr: coterie_storage_full == 1
@@ -182,7 +182,7 @@ groups:
         labels: { severity: ticket }
         annotations:
           summary: "The certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}"
-          description: "Replace the old files with new ones: no restart is needed. See docs/security.md."
+          description: "Replace the old files with new ones: no restart is needed. See docs/security/certificates.md."
           runbook: docs/guide/troubleshooting.md#certificate-expires
       - alert: CoterieBackupOld
         expr: coterie_backup_age_seconds > 2 * (coterie_backup_interval_seconds > 0) + 1800

@@ -132,13 +132,14 @@ repair_install() {
         upgrade --set config.Timeouts.Write=20s && delete_unready && settled 1 && release test
 }
 
-# The configuration still has the permission to found. First the claim is bound; then an unbound one has replaced it.
+# The configuration still has the permission to found. The claim is first bound, then deleted, then replaced by an unbound
+# one. The unbound claims of the first install are there throughout.
 install_after_data() {
     local claim='{"apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": {"name": "data-coterie-0"},
         "spec": {"accessModes": ["ReadWriteOnce"], "storageClassName": "absent", "resources": {"requests": {"storage": "1Gi"}}}}'
-    prints InitialNodes config && uninstall && kube delete pvc/data-coterie-{1,2} &&
-        omits InitialNodes install "${alone[@]}" --dry-run=server &&
-        kube delete pvc/data-coterie-0 && kube create --filename - <<<"$claim" &&
+    prints InitialNodes config && uninstall && omits InitialNodes install "${alone[@]}" --dry-run=server &&
+        kube delete pvc/data-coterie-0 && omits InitialNodes install "${alone[@]}" --dry-run=server &&
+        kube create --filename - <<<"$claim" &&
         omits InitialNodes install "${alone[@]}" --dry-run=server
 }
 

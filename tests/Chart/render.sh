@@ -64,7 +64,7 @@ check "several nodes in a pod become a key" prints ',Nodes:3,' compact configmap
 check "only the first node of each pod is listed" omits ':7001' only configmap "${several[@]}"
 check "more nodes restart the pods" prints yes restarts "${several[@]}"
 check "the pod has each node's ports, and is ready when all nodes are" prints \
-    'cql-3,containerPort:9044.*peer-3,containerPort:7002.*admin-3,containerPort:9182.*majority=false&machine=true' \
+    'cql-3,containerPort:9044.*peer-3,containerPort:7002.*admin-3,containerPort:9182.*majority=false&address=local&machine=true' \
     compact statefulset "${several[@]}"
 check "no probe restarts all nodes of a pod because of the first" omits 'livenessProbe|startupProbe' only statefulset "${several[@]}"
 check "the services have each node's ports" prints 'peer-3,port:7002.*cql-3,port:9044.*dynamodb-3,port:8002' \
@@ -86,6 +86,9 @@ for template in check-hook shrink-hook test; do
     check "$template takes its resources from a value" prints 'cpu:2[^0-9]' compact "$template" --set hooks.resources.requests.cpu=2
 done
 check "no address is limited to IPv4" omits '0\.0\.0\.0' render "${everything[@]}" "${own_secrets[@]}"
+check "an image of 0.11 keeps to IPv4" omits '\[::\]' render "${everything[@]}" "${own_secrets[@]}" --set image.tag=0.11.0
+check "a pod is not ready at its predecessor's address" prints 'readyz.*address=local' only statefulset
+check "values of an earlier chart give the hooks small resources" prints 'cpu:250m' compact shrink-hook --set hooks=null
 check "the nodes' names have an address of each family" prints PreferDualStack only services
 check "OpenShift can choose the user of every pod" omits 'runAsUser|runAsGroup|fsGroup:' \
     render "${own_secrets[@]}" --set podSecurityContext.runAsUser=null,podSecurityContext.runAsGroup=null,podSecurityContext.fsGroup=null

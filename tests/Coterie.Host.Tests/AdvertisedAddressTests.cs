@@ -1,6 +1,9 @@
 using System.Net;
+using Coterie.Host.Admin;
 using Coterie.Host.Configuration;
 using Coterie.Host.Start;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.WebUtilities;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Coterie.Host.Tests;
@@ -44,6 +47,23 @@ public sealed class AdvertisedAddressTests : IDisposable
         using var stop = new CancellationTokenSource(TimeSpan.FromMinutes(1));
         var reason = await AdvertisedNameWatch.RunAsync(options!, TimeProvider.System, stop);
         Assert.Equal((stops, stops), (reason is not null, stop.IsCancellationRequested));
+    }
+
+    [Theory]
+    [InlineData("192.0.2.1", "local", 503)]
+    [InlineData("192.0.2.1", null, 200)]
+    [InlineData("127.0.0.1", "local", 200)]
+    [InlineData("127.0.0.1", "near", 400)]
+    public async Task A_probe_can_require_that_the_name_leads_to_this_machine(string record, string? address, int status)
+    {
+        var options = HostOptionsReader.Read(
+            file: null, new System.Collections.Hashtable(), Settings("node", FreeAddress.Take(), "n1:7000"), [], out _,
+            _ => [IPAddress.Parse(record)]);
+        var query = new QueryCollection(QueryHelpers.ParseQuery(address is null ? "" : $"address={address}"));
+
+        var answer = await MachineReadiness.AnswerAsync(AdminAnswer.Text(200, "ready"), options!, query, CancellationToken.None);
+
+        Assert.Equal(status, answer.Status);
     }
 
     private Task<EmbeddedNode> StartAsync(string folder, IPEndPoint listening, IPEndPoint advertised) =>

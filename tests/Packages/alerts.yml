@@ -76,6 +76,7 @@ tests:
       - { series: 'up{job="coterie", instance="b"}', values: 1x4 0x15 }
       # Another program.
       - { series: 'up{job="web", instance="a"}', values: 0x20 }
+      - { series: 'up{namespace="coterie", job="coterie/web", instance="a"}', values: 0x20 }
     promql_expr_test:
       - expr: count by (namespace, job) (ALERTS{alertname="CoterieClusterDown", alertstate="firing", severity="page"})
         eval_time: 15m

@@ -1,4 +1,5 @@
 using Coterie.Host.Configuration;
+using Coterie.Host.Network;
 
 namespace Coterie.Host.Start;
 
@@ -17,7 +18,7 @@ internal static class AdvertisedNameWatch
     /// <returns>Why the node was stopped; null if it stopped for another reason.</returns>
     public static async Task<string?> RunAsync(HostOptions options, TimeProvider time, CancellationTokenSource stop)
     {
-        if (options.Name is not { } name || PortCheck.IsOnMachine(options.PeerAddress))
+        if (options.Name is not { } name || LocalAddress.IsOnMachine(options.PeerAddress))
         {
             return null;
         }
@@ -27,7 +28,7 @@ internal static class AdvertisedNameWatch
             while (true)
             {
                 var address = await new AddressName(name.Host, name.Port).ResolveAsync(options.LookUp).WaitAsync(stop.Token);
-                if (address is not null && !address.Equals(options.PeerAddress) && PortCheck.IsOnMachine(address))
+                if (address is not null && !address.Equals(options.PeerAddress) && LocalAddress.IsOnMachine(address))
                 {
                     await stop.CancelAsync();
                     return $"{name} resolved to {options.PeerAddress} at the start, and resolves to {address} now: start the node again";

@@ -66,7 +66,7 @@ internal sealed partial class ConsoleBeside(StartConsole start, HostOptions opti
             return listening;
         }
 
-        return new IPEndPoint(PortCheck.IsOnMachine(advertised) ? advertised.Address : IPAddress.Loopback, listening.Port);
+        return new IPEndPoint(LocalAddress.IsOnMachine(advertised) ? advertised.Address : IPAddress.Loopback, listening.Port);
     }
 
     private ConsolePlace PlaceOf(IPEndPoint address)

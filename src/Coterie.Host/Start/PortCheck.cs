@@ -34,8 +34,6 @@ public static class PortCheck
         }
     }
 
-    internal static bool IsOnMachine(IPEndPoint address) => ProblemWith(new IPEndPoint(address.Address, 0)) is null;
-
     private static string Describe(SocketException error) => error.SocketErrorCode switch
     {
         SocketError.AddressAlreadyInUse => "the port is taken by another process",

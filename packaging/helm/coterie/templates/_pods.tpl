@@ -30,7 +30,8 @@ securityContext:
 
 {{/* The resources of hooks and of the test. With --reuse-values from an earlier chart, the value hooks is missing. */}}
 {{- define "coterie.hookResources" -}}
-{{ (.Values.hooks | default .Values).resources | default dict | toYaml }}
+{{- $usual := fromYaml "resources: { requests: { cpu: 250m, memory: 128Mi }, limits: { memory: 256Mi } }" -}}
+{{ (.Values.hooks | default $usual).resources | default dict | toYaml }}
 {{- end -}}
 
 {{/* A pod that runs one command against the cluster, as the first role. Takes a list: the root context, then the arguments. */}}

@@ -1,3 +1,8 @@
+{{/* The address on which nodes listen. 0.11 cannot fall back to IPv4 on a host without IPv6, so it keeps to IPv4. */}}
+{{- define "coterie.anyAddress" -}}
+{{ ternary "0.0.0.0" "[::]" (hasPrefix "0.11." (toString .Values.image.tag)) }}
+{{- end -}}
+
 {{/* The keys that the chart sets for all nodes. */}}
 {{- define "coterie.ownSettings" -}}
 ClusterName: {{ .Values.clusterName | default (printf "%s.%s" (include "coterie.name" .) .Release.Namespace) | quote }}
@@ -9,15 +14,15 @@ Nodes: {{ .Values.nodesPerPod }}
 {{- if .Values.zones.asRacks }}
 RackFile: /zone/name
 {{- end }}
-Cql: { Address: "[::]:9042", Tls: Required }
+Cql: { Address: "{{ include "coterie.anyAddress" . }}:9042", Tls: Required }
 Peer: { Tls: Required }
 Tls: { Certificate: /secrets/tls.crt, Key: /secrets/tls.key, Authorities: /secrets/ca.crt }
 Authentication: { Enabled: true, FirstRoleName: {{ quote .Values.auth.username }}, FirstRoleFile: /secrets/password }
 {{- if .Values.dynamodb.enabled }}
-DynamoDb: { Address: "[::]:8000", KeyFile: /secrets/key-file }
+DynamoDb: { Address: "{{ include "coterie.anyAddress" . }}:8000", KeyFile: /secrets/key-file }
 {{- end }}
 {{- if .Values.console.enabled }}
-Console: { Address: "[::]:9080" }
+Console: { Address: "{{ include "coterie.anyAddress" . }}:9080" }
 {{- end }}
 {{- if .Values.prometheus.podMonitor }}
 Metrics: { TokenFile: /secrets/token }
@@ -73,8 +78,8 @@ S3:
 
 {{/* A node's environment variables. The variable POD must come before them. */}}
 {{- define "coterie.environment" -}}
-- { name: COTERIE__Peer__Address, value: "[::]:7000" }
-- { name: COTERIE__Admin__Address, value: "[::]:9180" }
+- { name: COTERIE__Peer__Address, value: "{{ include "coterie.anyAddress" . }}:7000" }
+- { name: COTERIE__Admin__Address, value: "{{ include "coterie.anyAddress" . }}:9180" }
 - { name: COTERIE__Peer__Advertise, value: "$(POD).{{ include "coterie.nodeDomain" . }}:7000" }
 - { name: COTERIE__Cql__Advertise, value: "$(POD).{{ include "coterie.nodeDomain" . }}:9042" }
 # A node that has left stays out when its container restarts, and joins again in a new pod.

@@ -18,24 +18,25 @@
 {{- end -}}
 
 {{/*
-Whether a first install ended before any node had a volume: each founder's claim is unbound, and is the one that this install created.
-A later claim may have replaced one with data, so it must be at most half a minute younger than the ConfigMap.
+Whether a first install ended before any node had a volume: no claim is bound, and the first pod's is the one that this install created.
+No cluster forms without that pod. A later claim may have replaced one with data, so it must be at most half a minute younger than the
+ConfigMap.
 */}}
 {{- define "coterie.wasNeverBound" -}}
 {{- $name := include "coterie.name" . -}}
-{{- $founders := (include "coterie.lastConfig" . | fromJson).InitialNodes | default list -}}
-{{- if $founders -}}
+{{- if (include "coterie.lastConfig" . | fromJson).InitialNodes -}}
   {{- $installed := (lookup "v1" "ConfigMap" .Release.Namespace $name).metadata.creationTimestamp -}}
   {{- $latest := toDate "2006-01-02T15:04:05Z07:00" $installed | dateModify "30s" | unixEpoch | int64 -}}
-  {{- $original := 0 -}}
-  {{- $isAnyOther := false -}}
+  {{- $isFirstOriginal := false -}}
+  {{- $isAnyBound := false -}}
   {{- range (lookup "v1" "PersistentVolumeClaim" .Release.Namespace "").items -}}
-    {{- if regexMatch (printf "^data-%s-[0-9]+$" $name) .metadata.name -}}
+    {{- if and (regexMatch (printf "^data-%s-[0-9]+$" $name) .metadata.name) .spec.volumeName }}{{ $isAnyBound = true }}{{ end -}}
+    {{- if eq .metadata.name (printf "data-%s-0" $name) -}}
       {{- $created := toDate "2006-01-02T15:04:05Z07:00" .metadata.creationTimestamp | unixEpoch | int64 -}}
-      {{- if or .spec.volumeName (gt $created $latest) }}{{ $isAnyOther = true }}{{ else }}{{ $original = add1 $original }}{{ end -}}
+      {{- $isFirstOriginal = le $created $latest -}}
     {{- end -}}
   {{- end -}}
-  {{- if and (not $isAnyOther) (ge $original (len $founders)) }}true{{ end -}}
+  {{- if and $isFirstOriginal (not $isAnyBound) }}true{{ end -}}
 {{- end -}}
 {{- end -}}
 

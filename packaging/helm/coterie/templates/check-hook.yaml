@@ -1,5 +1,8 @@
 {{- /* Runs `coterie check-config` with the image, environment and files that the nodes are about to get. */ -}}
-{{- if include "coterie.hasHooks" . -}}
+{{- /* A generated certificate that is missing is created only after the hooks, so the check would block the upgrade that mends it. */ -}}
+{{- $hasCertificate := or .Values.tls.existingSecret (not (include "coterie.canLookUp" .))
+  (lookup "v1" "Secret" .Release.Namespace (include "coterie.tlsSecret" .)) -}}
+{{- if and (include "coterie.hasHooks" .) $hasCertificate -}}
 {{- $firstPod := printf "%s-0" (include "coterie.name" .) -}}
 {{- $resources := include "coterie.hookResources" . | fromYaml -}}
 {{- if gt (int .Values.nodesPerPod) 1 -}}
@@ -32,9 +35,10 @@ spec:
     spec:
       {{- include "coterie.pod" . | nindent 6 }}
       restartPolicy: Never
-      # The first pod's name must resolve, also while that pod does not exist.
+      # The first pod's name must resolve, also while that pod does not exist. Nothing connects to this address, which is reserved for
+      # documentation. With 127.0.0.1, a certificate for that address would pass without the pods' names.
       hostAliases:
-        - { ip: 127.0.0.1, hostnames: [ {{ $firstPod }}.{{ include "coterie.nodeDomain" . }} ] }
+        - { ip: 192.0.2.1, hostnames: [ {{ $firstPod }}.{{ include "coterie.nodeDomain" . }} ] }
       containers:
         - name: coterie
           {{- include "coterie.container" . | nindent 10 }}

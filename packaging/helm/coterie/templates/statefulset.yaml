@@ -102,7 +102,7 @@ spec:
           {{- end }}
           readinessProbe:
             {{- $all := ternary "&machine=true" "" (gt (int .Values.nodesPerPod) 1) }}
-            httpGet: { path: "/readyz?majority=false{{ $all }}", port: admin, scheme: HTTPS }
+            httpGet: { path: "/readyz?majority=false&address=local{{ $all }}", port: admin, scheme: HTTPS }
             periodSeconds: 3
             timeoutSeconds: 5
           lifecycle:
