@@ -11,7 +11,7 @@ nodesPerPod: 1
 newCluster: auto
 
 # Nodes of the cluster's other data centres, as HOST:7000. With them, this release joins that cluster and never founds one.
-# See docs/guide/kubernetes-regions.md#a-second-data-centre.
+# See docs/guide/kubernetes/regions.md#a-second-data-centre.
 join: []
 
 # These three cannot change after the first install. The cluster's name defaults to NAME.NAMESPACE.
