@@ -20,12 +20,12 @@ groups:
           description: "All nodes are down, or none can be scraped. Until one answers, no other alert can fire for them."
           runbook: docs/guide/troubleshooting.md#no-node-answers
       - alert: CoterieNodeDown
-        expr: max by (cluster, namespace, job, node) (coterie_node_up) == 0
+        expr: avg by (cluster, namespace, job, node) (coterie_node_up) < 0.5
         for: 2m
         labels: { severity: page }
         annotations:
-          summary: "All other nodes see {{ $labels.node }} as down"
-          description: "Reads and writes continue, and the writes that it misses are kept as hints. Start it again."
+          summary: "Most nodes see {{ $labels.node }} as down"
+          description: "Reads and writes continue, and the writes that it misses are kept as hints. Start or reconnect it."
           runbook: docs/guide/troubleshooting.md#node-down
       - alert: CoterieHintsDropped
         expr: increase(coterie_hints_dropped_total[10m]) > 0

@@ -84,6 +84,20 @@ tests:
           - { labels: '{namespace="gone", job="gone/db"}', value: 1 }
           - { labels: '{job="db"}', value: 1 }
           - { labels: '{namespace="new", job="new/coterie"}', value: 1 }
+  - name: a node that is cut off pages, although it is scraped and sees itself alive
+    interval: 1m
+    input_series:
+      - { series: 'coterie_node_up{instance="a", node="c"}', values: 0x20 }
+      - { series: 'coterie_node_up{instance="b", node="c"}', values: 0x20 }
+      - { series: 'coterie_node_up{instance="c", node="c"}', values: 1x20 }
+      - { series: 'coterie_node_up{instance="a", node="a"}', values: 1x20 }
+      - { series: 'coterie_node_up{instance="b", node="a"}', values: 1x20 }
+      - { series: 'coterie_node_up{instance="c", node="a"}', values: 0x20 }
+    promql_expr_test:
+      - expr: count by (node) (ALERTS{alertname="CoterieNodeDown", alertstate="firing"})
+        eval_time: 15m
+        exp_samples:
+          - { labels: '{node="c"}', value: 1 }
   - name: the rules that combine series keep the namespace
     interval: 1m
     input_series:
