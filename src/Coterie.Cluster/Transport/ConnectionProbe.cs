@@ -33,9 +33,7 @@ internal static class ConnectionProbe
             var ours = context.OwnHandshake(ConnectionClass.Requests, HandshakeRefusal.None) with { ListensAt = null };
             await context.AsSent(ours).SendAsync(connection.Output, deadline.Token);
             var theirs = await Handshake.ReceiveAsync(connection.Input, deadline.Token);
-            var refusal = theirs.Refusal != HandshakeRefusal.None
-                ? theirs.Refusal
-                : Handshake.Judge(ours, theirs, expected, context.Options.ClockSkewMax);
+            var refusal = Handshake.JudgeReply(ours, theirs, expected, context.Options.ClockSkewMax);
             return (IsNode: true, refusal == HandshakeRefusal.None ? null : ConnectFailure.Of(refusal, ours, theirs, expected));
         }
         catch (Exception e) when (e is IOException or OperationCanceledException or MalformedDataException)

@@ -214,6 +214,10 @@ public readonly record struct Handshake(
         return skewMax is { } bound && Skew(ours, theirs).Duration() > bound ? HandshakeRefusal.ClockSkew : HandshakeRefusal.None;
     }
 
+    /// <summary>The connecting node's decision: the refusal in the peer's reply if there is one, or else its own.</summary>
+    internal static HandshakeRefusal JudgeReply(in Handshake ours, in Handshake theirs, NodeId? expected, TimeSpan? skewMax) =>
+        theirs.Refusal != HandshakeRefusal.None ? theirs.Refusal : Judge(ours, theirs, expected, skewMax);
+
     /// <summary>How far the peer's wall clock is ahead of this node's, ignoring transit time.</summary>
     public static TimeSpan Skew(in Handshake ours, in Handshake theirs)
     {

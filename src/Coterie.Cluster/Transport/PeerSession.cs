@@ -196,13 +196,7 @@ internal sealed class PeerSession(TransportContext context, PeerLink link, IPEnd
         await context.AsSent(ours).SendAsync(connection.Output, cancellation);
         var theirs = await Handshake.ReceiveAsync(connection.Input, cancellation);
         ours = context.OwnHandshake(link.Class, HandshakeRefusal.None);
-        var refusal = Handshake.Judge(ours, theirs, link.Expected, context.Options.ClockSkewMax);
-        var side = "this node";
-        if (theirs.Refusal != HandshakeRefusal.None)
-        {
-            (refusal, side) = (theirs.Refusal, "the other");
-        }
-
+        var refusal = Handshake.JudgeReply(ours, theirs, link.Expected, context.Options.ClockSkewMax);
         Peer = theirs.NodeId;
         Theirs = theirs;
         Skew = Handshake.Skew(ours, theirs);
@@ -214,7 +208,7 @@ internal sealed class PeerSession(TransportContext context, PeerLink link, IPEnd
         if (refusal != HandshakeRefusal.None)
         {
             Failure = ConnectFailure.Of(refusal, ours, theirs, link.Expected);
-            link.Refused(refusal, side, ours, theirs);
+            link.Refused(refusal, theirs.Refusal == HandshakeRefusal.None ? "this node" : "the other", ours, theirs);
             context.CheckReadable(ours, theirs);
             return refusal;
         }

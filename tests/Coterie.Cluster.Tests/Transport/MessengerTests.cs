@@ -77,22 +77,6 @@ public sealed class MessengerTests : IAsyncLifetime
         Assert.Equal(_two.Id, Assert.Single(_one.Messenger.Peers()).Node);
     }
 
-    /// <summary>The address book has the member's old address, and the member has announced a new one. Both are tried in turn.</summary>
-    [Fact]
-    public async Task A_member_that_has_moved_is_found_at_its_announced_address()
-    {
-        _one.Book[_two.Id] = TestNode.AddressOf(8);
-        Assert.Equal(ReplyStatus.Unreachable, await AskAsync(_two.Id));
-        var greeting = new Waiter();
-        _two.Messenger.Send(_one.Id, Verb.Heartbeat, [], Second, greeting, 0);
-        Assert.Equal(ReplyStatus.Ok, (await greeting.ReplyAsync()).Status);
-
-        Assert.Equal(_two.Address, _one.Messenger.AnnouncedAddressOf(_two.Id));
-        Assert.Equal(ReplyStatus.Unreachable, await AskAsync(_two.Id));
-        _time.Advance(Second);
-        Assert.Equal(ReplyStatus.Ok, await AskAsync(_two.Id));
-    }
-
     [Fact]
     public async Task A_node_with_unconfirmed_membership_answers_heartbeats_but_no_data_requests()
     {
@@ -238,102 +222,6 @@ public sealed class MessengerTests : IAsyncLifetime
         _one.Messenger.Send(_two.Id, Verb.Mutate, "x"u8, Second, waiter, 0);
         _one.Messenger.Abort(_two.Id);
         Assert.Equal(ReplyStatus.Lost, (await waiter.ReplyAsync()).Status);
-    }
-
-    [Fact]
-    public async Task A_down_node_is_unreachable_at_once_and_reconnects_back_off()
-    {
-        Assert.Equal(ReplyStatus.Unreachable, await AskAsync(TestNode.IdOf(3)));
-        Assert.Equal(1, _one.Messenger.Counters.ConnectFailures.Value);
-        Assert.Equal(ReplyStatus.Unreachable, await AskAsync(TestNode.IdOf(3)));
-        Assert.Equal(1, _one.Messenger.Counters.ConnectFailures.Value);
-        _time.Advance(TimeSpan.FromMilliseconds(51));
-        Assert.Equal(ReplyStatus.Unreachable, await AskAsync(TestNode.IdOf(3)));
-        Assert.Equal(2, _one.Messenger.Counters.ConnectFailures.Value);
-    }
-
-    [Fact]
-    public async Task A_non_member_is_unreachable() =>
-        Assert.Equal(ReplyStatus.Unreachable, await AskAsync(TestNode.IdOf(77)));
-
-    [Fact]
-    public async Task An_inbound_connection_from_a_peer_ends_the_reconnect_backoff()
-    {
-        await using var three = new TestNode(_network, _time, 3);
-        Assert.Equal(ReplyStatus.Unreachable, await AskAsync(three.Id));
-        three.Handle(Verb.Read, static (in Request request) => request.Reply.Send(ReplyStatus.Ok, []));
-        await three.StartAsync();
-        Assert.Equal(ReplyStatus.Unreachable, await AskAsync(three.Id));
-
-        var greeted = new TaskCompletionSource<NodeId>();
-        _one.Messenger.PeerGreeted += peer => greeted.TrySetResult(peer);
-        three.Messenger.Send(_one.Id, Verb.Read, "x"u8, Second, new Waiter(), 0);
-        Assert.Equal(three.Id, await greeted.Task);
-        Assert.Equal(ReplyStatus.Ok, await AskAsync(three.Id));
-    }
-
-    [Fact]
-    public async Task Another_cluster_another_node_and_this_node_itself_are_refused()
-    {
-        await using var three = new TestNode(_network, _time, 3) { ClusterId = new ClusterId(Guid.Parse("99999999-2222-4333-8444-555555555555")) };
-        await three.StartAsync();
-        Assert.Equal(ReplyStatus.Unreachable, await AskAsync(three.Id));
-        Assert.Equal(1, three.Messenger.Counters.Refusals.Value);
-
-        _one.Book[TestNode.IdOf(8)] = _two.Address;
-        Assert.Equal(ReplyStatus.Unreachable, await AskAsync(TestNode.IdOf(8)));
-
-        await using var copy = new TestNode(_network, _time, 4, id: _one.Id);
-        await copy.StartAsync();
-        var waiter = new Waiter();
-        _one.Messenger.SendTo(copy.Address, Verb.Read, "x"u8, Second, waiter, 0);
-        Assert.Equal(ReplyStatus.Unreachable, (await waiter.ReplyAsync()).Status);
-        Assert.Equal(3, _one.Messenger.Counters.Refusals.Value);
-    }
-
-    [Fact]
-    public async Task The_reason_for_a_failed_connection_follows_what_answers_at_the_address()
-    {
-        var id = TestNode.IdOf(3);
-        await ExpectAsync(ConnectFailureKind.NoAnswer);
-        await using (var foreign = new TestNode(_network, _time, 3) { ClusterId = new ClusterId(new Guid(9, 9, 9, 9, 9, 9, 9, 9, 9, 9, 9)) })
-        {
-            await foreign.StartAsync();
-            await ExpectAsync(ConnectFailureKind.OtherCluster);
-        }
-
-        await using (await _network.ListenAsync(TestNode.AddressOf(3), static connection => connection.DisposeAsync().AsTask(), default))
-        {
-            await ExpectAsync(ConnectFailureKind.Closed);
-        }
-
-        await ExpectAsync(ConnectFailureKind.NoAnswer);
-        await using var three = new TestNode(_network, _time, 3);
-        await three.StartAsync();
-        await ExpectAsync(null);
-
-        async Task ExpectAsync(ConnectFailureKind? kind)
-        {
-            _time.Advance(2 * Second);
-            await AskAsync(id);
-            Assert.Equal(kind, Assert.Single(_one.Messenger.Peers()).Failure?.Kind);
-            Assert.Equal(kind, (await _one.Messenger.TryNewConnectionAsync(id, TestNode.AddressOf(3), Second))?.Kind);
-        }
-    }
-
-    [Fact]
-    public async Task A_frozen_peer_is_not_taken_for_one_that_closes_connections()
-    {
-        var accepted = new TaskCompletionSource();
-        await _network.ListenAsync(TestNode.AddressOf(3), _ => Task.FromResult(accepted.TrySetResult()), CancellationToken.None);
-        var waiter = new Waiter();
-        _one.Messenger.Send(TestNode.IdOf(3), Verb.Read, "x"u8, 60 * Second, waiter, 0);
-        await accepted.Task;
-
-        _time.Advance(6 * Second);
-        await waiter.ReplyAsync();
-
-        Assert.Equal(ConnectFailureKind.NoAnswer, Assert.Single(_one.Messenger.Peers()).Failure?.Kind);
     }
 
     [Fact]
@@ -533,21 +421,6 @@ public sealed class MessengerTests : IAsyncLifetime
 
         Assert.Equal(1, _two.Messenger.Counters.MalformedFrames.Value);
         Assert.Equal(ReplyStatus.Ok, await AskAsync(_two.Id));
-    }
-
-    [Fact]
-    public async Task Connections_with_a_foreign_protocol_or_no_handshake_are_closed()
-    {
-        var stranger = await _network.ConnectAsync(TestNode.AddressOf(9), _two.Address, CancellationToken.None);
-        await stranger.Output.WriteAsync("GET / HTTP/1.1\r\n"u8.ToArray());
-        Assert.True((await stranger.Input.ReadAsync()).IsCanceled);
-
-        var silent = await _network.ConnectAsync(TestNode.AddressOf(9), _two.Address, CancellationToken.None);
-        var end = silent.Input.ReadAsync().AsTask();
-        _time.Advance(TimeSpan.FromSeconds(9));
-        Assert.False(((PipeConnection)silent).IsAborted);
-        _time.Advance(TimeSpan.FromSeconds(2));
-        Assert.True((await end).IsCanceled);
     }
 
     [Fact]

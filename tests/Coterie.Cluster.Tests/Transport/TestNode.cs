@@ -3,6 +3,7 @@ using Coterie.Cluster.Metadata.View;
 using Coterie.Cluster.Transport;
 using Coterie.Model.Formats;
 using Coterie.Model.Ids;
+using Coterie.Model.Metadata;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 
@@ -11,7 +12,13 @@ namespace Coterie.Cluster.Tests.Transport;
 /// <summary>A messenger together with fakes of its dependencies, which a test can adjust.</summary>
 internal sealed class TestNode : IAddressBook, IEpochGate, IAsyncDisposable
 {
-    public TestNode(PipeNetwork network, FakeTimeProvider time, int number, TransportOptions? options = null, NodeId? id = null)
+    public TestNode(
+        PipeNetwork network,
+        FakeTimeProvider time,
+        int number,
+        TransportOptions? options = null,
+        NodeId? id = null,
+        FormatLevel? programLevel = null)
     {
         Id = id ?? IdOf(number);
         Address = AddressOf(number);
@@ -25,6 +32,7 @@ internal sealed class TestNode : IAddressBook, IEpochGate, IAsyncDisposable
             Logger = NullLogger.Instance,
             Broken = Broken.Add,
             Options = options ?? new TransportOptions(),
+            ProgramLevel = programLevel ?? FormatLevel.Newest,
         });
         for (var other = 1; other <= 3; other++)
         {
@@ -39,6 +47,10 @@ internal sealed class TestNode : IAddressBook, IEpochGate, IAsyncDisposable
     public Messenger Messenger { get; }
 
     public Dictionary<NodeId, IPEndPoint> Book { get; } = [];
+
+    public Dictionary<NodeId, NodeInfo> Members { get; } = [];
+
+    public NameResolver? Names { get; set; }
 
     public List<Exception> Broken { get; } = [];
 
@@ -56,6 +68,12 @@ internal sealed class TestNode : IAddressBook, IEpochGate, IAsyncDisposable
     public static IPEndPoint AddressOf(int number) => new(new IPAddress([127, 0, 0, (byte)number]), 7000);
 
     public IPEndPoint? Find(NodeId node) => Book.GetValueOrDefault(node);
+
+    public NodeInfo? MemberOf(NodeId node) => Members.GetValueOrDefault(node);
+
+    public IPEndPoint? Resolve(MemberName name) => Names?.Resolve(name);
+
+    public bool IsUnresolved(MemberName name) => Names?.IsUnresolved(name) == true;
 
     public ValueTask CatchUpAsync(NodeId from, Epoch target) => new(CatchUp(from, target));
 
