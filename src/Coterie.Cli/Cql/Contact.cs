@@ -1,6 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
-using Coterie.Host.Admin;
+using Coterie.Host.Admin.Findings;
 using Coterie.Protocol;
 
 namespace Coterie.Cli.Cql;
@@ -10,7 +10,7 @@ internal static class Contact
 {
     /// <summary>Returns the advice to print when the contact node does not answer.</summary>
     /// <param name="address">The contact node's address, or null if it is not known.</param>
-    /// <param name="here">What runs nodes on this machine.</param>
+    /// <param name="here">The service manager that runs nodes on this machine.</param>
     public static string Hint(IPEndPoint? address, Deployment here)
     {
         const string Another = "name a node that is running with --contact HOST[:PORT]";

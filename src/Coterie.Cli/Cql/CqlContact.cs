@@ -1,7 +1,7 @@
 using System.CommandLine;
 using Coterie.Cli.Dev;
 using Coterie.Clients.Cql;
-using Coterie.Host.Admin;
+using Coterie.Host.Admin.Findings;
 using Coterie.Host.Start;
 
 namespace Coterie.Cli.Cql;

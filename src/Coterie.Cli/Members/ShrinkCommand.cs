@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using System.Net;
+using Coterie.Cli.Cql;
 using Coterie.Cli.Status;
 using Coterie.Host.Admin;
 using Coterie.Host.Start;
@@ -33,24 +34,27 @@ internal static class ShrinkCommand
         return command;
     }
 
-    /// <summary>Succeeds without a node if the number does not fall, so that a hook does not block the repair of a cluster.</summary>
+    /// <summary>
+    /// Succeeds without a node if the number does not fall, so that a hook does not block the repair of a cluster. That includes nodes
+    /// whose certificates are not accepted, because the blocked change may be the one that renews them.
+    /// </summary>
     private static async Task<int> RunAsync(AdminContact contact, ParseResult result, int count, CancellationToken cancellationToken)
     {
         if (count < 1)
         {
-            await Console.Error.WriteLineAsync("coterie: --to must be at least 1");
-            return ExitCodes.Usage;
+            return await CqlContact.FailAsync("--to must be at least 1", ExitCodes.Usage);
         }
 
-        var hasAnswered = false;
-        var status = await contact.RunAsync(result, ShrinkIfAnsweredAsync, cancellationToken);
+        var (hasAnswered, isUnreachable) = (false, false);
+        var status = await contact.RunAsync(
+            result, ShrinkIfAnsweredAsync, cancellationToken, unanswered: _ => isUnreachable = !hasAnswered);
         var isKnown = int.TryParse(Environment.GetEnvironmentVariable(FromVariable), CultureInfo.InvariantCulture, out var from);
-        if (hasAnswered || !isKnown || count < from)
+        if (!isUnreachable || !isKnown || count < from)
         {
             return status;
         }
 
-        Console.WriteLine($"No node answers, but none has to leave: the number goes from {from} to {count}");
+        Console.WriteLine($"No node could be asked, but none has to leave: the number goes from {from} to {count}");
         return ExitCodes.Success;
 
         async Task<int> ShrinkIfAnsweredAsync(AdminClient client, IPEndPoint admin)
@@ -86,8 +90,7 @@ internal static class ShrinkCommand
         }
         catch (AdminRefusedException refusal) when (refusal.Status == (int)HttpStatusCode.Conflict)
         {
-            await Console.Error.WriteLineAsync($"coterie: cannot shrink to {count}: {refusal.Reason}");
-            return ExitCodes.Failure;
+            return await CqlContact.FailAsync($"cannot shrink to {count}: {refusal.Reason}", ExitCodes.Failure);
         }
     }
 

@@ -6,6 +6,7 @@ using Coterie.Cli.Cql;
 using Coterie.Cli.Dev;
 using Coterie.Clients.Cql;
 using Coterie.Host.Admin;
+using Coterie.Host.Admin.Findings;
 using Coterie.Host.Start;
 using Coterie.Protocol;
 
@@ -14,8 +15,6 @@ namespace Coterie.Cli.Status;
 /// <summary>Shared by the commands that use a node's admin API: the address, timeout, login and TLS options, and error reporting.</summary>
 internal sealed class AdminContact
 {
-    private const int TimeoutSecondsMax = 3_600;
-
     private readonly ServerOptions _serverOptions = new();
 
     private readonly Option<string[]> _contacts = new("--contact")
@@ -26,20 +25,18 @@ internal sealed class AdminContact
         DefaultValueFactory = _ => ["127.0.0.1"],
     };
 
-    private readonly Option<int?> _timeout = new("--timeout")
-    {
-        Description = "How long to wait for each answer of a node (by default 5 for status, and 30 or more for other commands)",
-        HelpName = "SECONDS",
-    };
+    private readonly Option<int?> _timeout = NumberOption.WithoutDefault(
+        "--timeout",
+        "SECONDS",
+        "How long to wait for each answer of a node (by default 5 for status, and 30 or more for other commands)",
+        least: 1,
+        most: 3_600);
 
     /// <summary>The timeout of a command's request. It exceeds the node's own, so a busy node can still report the outcome.</summary>
     public static TimeSpan MaxWait { get; } = TimeSpan.FromSeconds(30);
 
     /// <summary>Whether a command line acts on the contact node itself. Such a command must not fall back to another node.</summary>
     public Func<CommandResult, bool> IsAboutContact { get; init; } = static _ => false;
-
-    /// <summary>Called with the error when no contact node answers, for a command that must still print a result.</summary>
-    public Action<ParseResult, string>? Unanswered { get; init; }
 
     /// <param name="alias">An alternative name for the <c>--contact</c> option.</param>
     public void AddTo(Command command, string? alias = null)
@@ -61,8 +58,13 @@ internal sealed class AdminContact
 
     /// <param name="run">The body of the command, given the client and the node's admin address.</param>
     /// <param name="maxWait">The timeout for each request without <c>--timeout</c>, or null for <see cref="MaxWait"/>.</param>
+    /// <param name="unanswered">Called with the error if a request gets no usable answer, but not for a usage or login error.</param>
     public async Task<int> RunAsync(
-        ParseResult result, Func<AdminClient, IPEndPoint, Task<int>> run, CancellationToken cancellationToken, TimeSpan? maxWait = null)
+        ParseResult result,
+        Func<AdminClient, IPEndPoint, Task<int>> run,
+        CancellationToken cancellationToken,
+        TimeSpan? maxWait = null,
+        Action<string>? unanswered = null)
     {
         TimeSpan? given = result.GetValue(_timeout) is { } seconds ? TimeSpan.FromSeconds(seconds) : null;
         var timeout = given ?? maxWait ?? MaxWait;
@@ -87,7 +89,7 @@ internal sealed class AdminContact
         {
             if (e.InnerException is SocketException)
             {
-                Unanswered?.Invoke(result, e.Message);
+                unanswered?.Invoke(e.Message);
             }
 
             return await CqlContact.FailAsync(e.Message, ExitCodes.Usage);
@@ -99,12 +101,12 @@ internal sealed class AdminContact
         }
         catch (AdminRefusedException e)
         {
-            Unanswered?.Invoke(result, e.Message);
+            unanswered?.Invoke(e.Message);
             return await CqlContact.FailAsync(e.Message, ExitCodes.Unavailable);
         }
         catch (IOException e)
         {
-            Unanswered?.Invoke(result, e.Message);
+            unanswered?.Invoke(e.Message);
             await Console.Error.WriteLineAsync($"coterie: {e.Message}");
             var tls = trust is null ? "; a node on another machine requires TLS: --authority FILE" : "";
             var hint = e.InnerException is OperationCanceledException
@@ -158,12 +160,6 @@ internal sealed class AdminContact
 
     private void Validate(CommandResult result)
     {
-        if (result.GetResult(_timeout)?.Tokens is [var token] && int.TryParse(token.Value, out var seconds)
-            && seconds is < 1 or > TimeoutSecondsMax)
-        {
-            result.AddError($"--timeout must be from 1 to {TimeoutSecondsMax}");
-        }
-
         var contacts = Split(result.GetResult(_contacts)?.Tokens.Select(static token => token.Value) ?? []);
         if (contacts.Length > 1 && IsAboutContact(result))
         {

@@ -23,17 +23,7 @@ internal static class StatusCommand
         var canStop = new CanStopOptions(machine);
         var failOn = new Option<string?>("--fail-on") { Description = "Exit with status 1 if a finding has at least this severity" };
         failOn.AcceptOnlyFromAmong("outage", Warning);
-        var contact = new AdminContact
-        {
-            IsAboutContact = result => IsGiven(result, ready) || canStop.IsAboutContact(result),
-            Unanswered = (result, error) =>
-            {
-                if (result.GetValue(json) && !result.GetValue(ready))
-                {
-                    PrintUnanswered(error, canStop.IsAsked(result.CommandResult));
-                }
-            },
-        };
+        var contact = new AdminContact { IsAboutContact = result => IsGiven(result, ready) || canStop.IsAboutContact(result) };
         var command = new Command("status", "Show what is wrong, and the nodes as each node sees them") { json, failOn, ready, machine };
         canStop.AddTo(command);
         contact.AddTo(command);
@@ -58,7 +48,14 @@ internal static class StatusCommand
                 : canStop.IsAsked(result.CommandResult) ? SayCanStopAsync(result, client, admin, cancellationToken)
                 : RunAsync(client, admin, result.GetValue(json), result.GetValue(failOn), cancellationToken),
             cancellationToken,
-            AdminClient.UsualPatience));
+            AdminClient.UsualPatience,
+            unanswered: error =>
+            {
+                if (result.GetValue(json) && !result.GetValue(ready))
+                {
+                    PrintUnanswered(error, canStop.IsAsked(result.CommandResult));
+                }
+            }));
         return command;
 
         async Task<int> SayCanStopAsync(ParseResult result, AdminClient client, IPEndPoint admin, CancellationToken cancellationToken)
@@ -105,7 +102,7 @@ internal static class StatusCommand
         }
         else
         {
-            StatusText.Show(first, views, survey);
+            StatusText.Show(first, views, survey, findings);
         }
 
         var fails = failsOn is not null && findings.Any(finding => finding.Outage || failsOn == Warning);

@@ -9,7 +9,7 @@ namespace Coterie.Cli.Status;
 /// <summary>Prints the text of <c>coterie status</c>.</summary>
 internal static class StatusText
 {
-    public static void Show(StatusReport first, NodeView[] views, ClusterSurvey survey)
+    public static void Show(StatusReport first, NodeView[] views, ClusterSurvey survey, IReadOnlyList<Finding> findings)
     {
         if (first.Nodes.Count > 0)
         {
@@ -22,7 +22,7 @@ internal static class StatusText
         // These come last, so that a long list of tables does not push them off the screen.
         Print(FindingLines.OfAdvice(survey.Advice()));
         Print(KeyspaceAvailability.Describe(survey));
-        Print(FindingLines.Of(survey.Findings()).DefaultIfEmpty("No problems found"));
+        Print(FindingLines.Of(findings).DefaultIfEmpty("No problems found"));
     }
 
     /// <summary>

@@ -5,7 +5,10 @@ using Coterie.Model.Wire;
 
 namespace Coterie.Replica.Stores;
 
-/// <summary>A store's record of its starts. Used to decide whether a witness has recorded a later position. Pure.</summary>
+/// <summary>
+/// A store's record of its starts. Other members, its witnesses, remember the last position that the store has reported. Comparing the two
+/// shows whether the store has been replaced by an earlier copy. It does no I/O.
+/// </summary>
 /// <param name="Created">See <see cref="StorePosition.Created"/>.</param>
 /// <param name="Starts">
 /// The latest starts, oldest first. Each has the count at which it began, which is one above the last count of the previous start.
@@ -34,8 +37,8 @@ public sealed record StoreHistory(long Created, ImmutableArray<StoreProgress> St
 
     /// <summary>Whether the position that a witness remembers proves that this store is an earlier copy.</summary>
     /// <param name="witnessHasRunSince">
-    /// Whether the witness has run without a restart since it heard the position. If so, it cannot have been restored from a slightly later
-    /// snapshot itself, and no tolerance applies.
+    /// Whether the witness has run without a restart since it received the position. If so, it cannot have been restored from a slightly
+    /// later snapshot itself, and no tolerance applies.
     /// </param>
     /// <param name="count">The count of the current start.</param>
     public bool IsBehind(StorePosition remembered, bool witnessHasRunSince, long count)

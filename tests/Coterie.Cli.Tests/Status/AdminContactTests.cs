@@ -3,7 +3,7 @@ using System.Net.Sockets;
 using System.Text;
 using Coterie.Cli.Cql;
 using Coterie.Cli.Status;
-using Coterie.Host.Admin;
+using Coterie.Host.Admin.Findings;
 using Coterie.Host.Start;
 
 namespace Coterie.Cli.Tests.Status;

@@ -4,7 +4,7 @@ using Coterie.Processes.Fixtures;
 
 namespace Coterie.Processes.Start;
 
-/// <summary>What the Helm chart's probes, hooks and addresses need from the program.</summary>
+/// <summary>Tests of the behaviour that the Helm chart relies on: readiness, listening addresses, and the hooks' commands.</summary>
 public sealed class PodTests : IDisposable
 {
     private readonly TemporaryDirectory _directory = new();
@@ -72,6 +72,16 @@ public sealed class PodTests : IDisposable
         var result = await CoterieCommand.RunAsync(
             ["shrink", "--to=3", $"--contact={_node.Admin}"], input: null, [("COTERIE_SHRINK_FROM", from)]);
         Assert.Equal(exitCode, result.ExitCode);
+    }
+
+    [Fact]
+    public async Task Shrink_reports_a_usage_error_even_if_the_number_does_not_fall()
+    {
+        var result = await CoterieCommand.RunAsync(
+            ["shrink", "--to=3", $"--contact={_node.Admin}", "--user=root", $"--password-file={_directory["absent"]}"],
+            input: null,
+            [("COTERIE_SHRINK_FROM", "3")]);
+        Assert.Equal(64, result.ExitCode);
     }
 
     [Fact]

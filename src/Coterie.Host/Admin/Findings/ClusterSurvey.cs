@@ -23,14 +23,14 @@ internal sealed class ClusterSurvey
         // side is the one that clients can still use.
         var widest = own.Values.MaxBy(static report => (report.Nodes.Count(static peer => peer.Up), report.Serving != false, report.Epoch));
         var seen = (widest?.Nodes ?? []).ToDictionary(static peer => peer.Id, StringComparer.Ordinal);
-        var refusing = own.Values.SelectMany(static report => report.ConnectFailures ?? [])
-            .Where(static one => one.IsFromPeer).Select(static one => one.Node).ToHashSet(StringComparer.Ordinal);
+        var failures = own.Values.SelectMany(static report => report.ConnectFailures ?? [])
+            .ToLookup(static one => one.Node, static one => one.Failure, StringComparer.Ordinal);
         Members =
         [
             .. (Newest?.Nodes ?? [])
                 .Select(peer => new Member(peer, nameOf(peer), own.GetValueOrDefault(peer.Id), seen.GetValueOrDefault(peer.Id, peer).Up)
                 {
-                    RefusesConnections = refusing.Contains(peer.Id),
+                    ConnectFailures = [.. failures[peer.Id]],
                 })
                 .OrderBy(static member => member.Name, StringComparer.Ordinal),
         ];

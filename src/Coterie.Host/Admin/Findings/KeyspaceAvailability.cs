@@ -2,7 +2,10 @@ using static Coterie.Host.Admin.Findings.FindingText;
 
 namespace Coterie.Host.Admin.Findings;
 
-/// <summary>What works in one keyspace now. Findings say what fails, and this says what clients can still use.</summary>
+/// <summary>
+/// The consistency levels at which one keyspace can be written and read now. Findings list only what fails, so during an outage this shows
+/// what clients can still use.
+/// </summary>
 /// <param name="Writes">For ONE, QUORUM and each data centre's LOCAL_QUORUM, the fraction of the keys that can be written.</param>
 /// <param name="Reads">The same for reads.</param>
 internal sealed record KeyspaceAvailability(

@@ -1,3 +1,5 @@
+using Coterie.Cluster.Transport;
+
 namespace Coterie.Host.Admin.Findings;
 
 /// <summary>A member's state, combined from its own report and those of its peers.</summary>
@@ -5,8 +7,11 @@ namespace Coterie.Host.Admin.Findings;
 /// <param name="IsUp">Whether the member is alive according to the node that sees the most members alive.</param>
 internal sealed record Member(PeerReport Peer, string Name, StatusReport? Report, bool IsUp)
 {
+    /// <summary>Why other nodes' attempts to connect to the member fail.</summary>
+    public IReadOnlyList<ConnectFailure> ConnectFailures { get; init; } = [];
+
     /// <summary>Whether another node's attempts to connect to the member fail although the member answers them.</summary>
-    public bool RefusesConnections { get; init; }
+    public bool RefusesConnections => ConnectFailures.Any(static failure => failure.IsFromPeer);
 
     /// <summary>Whether the member is known to run, even if it takes no part in quorums.</summary>
     public bool IsRunning => !Peer.Removed && (IsUp || Report is not null || RefusesConnections);

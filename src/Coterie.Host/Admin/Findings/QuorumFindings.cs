@@ -186,10 +186,7 @@ internal static class QuorumFindings
         var displaced = down.Find(static member => !member.Peer.HasAddress) is { } one
             ? $" Another member has the last address of {one.Name}."
             : "";
-        var foreign = survey.Reports.SelectMany(static report => report.ConnectFailures ?? [])
-            .Where(static failure => failure.Failure.Kind == ConnectFailureKind.OtherCluster)
-            .Select(static failure => failure.Node).ToList();
-        if (down.TrueForAll(member => foreign.Contains(member.Peer.Id)))
+        if (down.TrueForAll(static member => member.ConnectFailures.Any(static one => one.Kind == ConnectFailureKind.OtherCluster)))
         {
             return $"{ConnectionFindings.MendFirst} If the other cluster's node is not {List(down)}, start that again.";
         }

@@ -55,7 +55,7 @@ public sealed record StatusReport(
     /// <summary>The reporting node's version. Null from versions up to 0.11.0.</summary>
     public string? Version { get; init; }
 
-    /// <summary>What runs the reporting node: "dev", "systemd" or "kubernetes". Null if that is unknown.</summary>
+    /// <summary>The reporting node's service manager: "dev", "systemd" or "kubernetes". Null if it is unknown.</summary>
     public string? RunBy { get; init; }
 
     /// <summary>Whether the node takes requests, even if it sees no majority. False from versions up to 0.11.0.</summary>

@@ -1,7 +1,7 @@
-namespace Coterie.Host.Admin;
+namespace Coterie.Host.Admin.Findings;
 
 /// <summary>
-/// The kind of supervisor that runs a node. It determines the commands that messages suggest for starting the node and reading its log.
+/// The service manager that runs a node. It determines the commands that messages suggest for starting the node and reading its log.
 /// </summary>
 /// <param name="Name">The value of <see cref="StatusReport.RunBy"/>.</param>
 /// <param name="Start">How to start a node that is down, as the end of a sentence.</param>
