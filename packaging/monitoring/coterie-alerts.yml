@@ -19,13 +19,14 @@ groups:
           summary: "No node of {{ $labels.job }} answers Prometheus"
           description: "All nodes are down, or none can be scraped. Until one answers, no other alert can fire for them."
           runbook: docs/guide/troubleshooting.md#no-node-answers
+      # Every node sees itself as up. A cut between two equal regions therefore gives exactly a half.
       - alert: CoterieNodeDown
-        expr: avg by (cluster, namespace, job, node) (coterie_node_up) < 0.5
+        expr: avg by (cluster, namespace, job, node) (coterie_node_up) <= 0.5
         for: 2m
         labels: { severity: page }
         annotations:
-          summary: "Most nodes see {{ $labels.node }} as down"
-          description: "Reads and writes continue, and the writes that it misses are kept as hints. Start or reconnect it."
+          summary: "At least half of the nodes see {{ $labels.node }} as down"
+          description: "Start or reconnect it. The writes that it misses are kept as hints. coterie status says what still works."
           runbook: docs/guide/troubleshooting.md#node-down
       - alert: CoterieHintsDropped
         expr: increase(coterie_hints_dropped_total[10m]) > 0

@@ -98,12 +98,25 @@ tests:
         eval_time: 15m
         exp_samples:
           - { labels: '{node="c"}', value: 1 }
+  - name: a cut into two equal halves pages
+    interval: 1m
+    input_series:
+      - { series: 'coterie_node_up{instance="a", node="c"}', values: 0x20 }
+      - { series: 'coterie_node_up{instance="b", node="c"}', values: 0x20 }
+      - { series: 'coterie_node_up{instance="c", node="c"}', values: 1x20 }
+      - { series: 'coterie_node_up{instance="d", node="c"}', values: 1x20 }
+    promql_expr_test:
+      - expr: count by (node) (ALERTS{alertname="CoterieNodeDown", alertstate="firing"})
+        eval_time: 15m
+        exp_samples:
+          - { labels: '{node="c"}', value: 1 }
   - name: the rules that combine series keep the namespace
     interval: 1m
     input_series:
       - { series: 'coterie_node_up{namespace="shop", job="db", instance="a", node="c"}', values: 0x20 }
       - { series: 'coterie_node_up{namespace="shop", job="db", instance="b", node="c"}', values: 0x20 }
-      # Only one of two nodes sees this one as down.
+      # Only one of three nodes sees this one as down.
+      - { series: 'coterie_node_up{namespace="shop", job="db", instance="d", node="d"}', values: 1x20 }
       - { series: 'coterie_node_up{namespace="shop", job="db", instance="a", node="d"}', values: 0x20 }
       - { series: 'coterie_node_up{namespace="shop", job="db", instance="b", node="d"}', values: 1x20 }
       - { series: 'coterie_cql_requests_total{namespace="shop", instance="a"}', values: 0+1000x20 }
