@@ -6,7 +6,8 @@ replicas: 3
 # The nodes in each pod: one for every four to six cores. They share its resources and its volume. It can be raised, but not lowered.
 nodesPerPod: 1
 
-# Whether empty nodes may found a cluster: true, false, or auto, which allows it only until a first install has got its volumes.
+# Whether empty nodes may found a cluster: true, false or auto. Auto allows it for an install if no earlier one has got its volumes,
+# and until the first upgrade that finds a ready pod.
 # `helm template` cannot see earlier installs, so there auto means false.
 newCluster: auto
 

@@ -35,8 +35,8 @@ internal static class ShrinkCommand
     }
 
     /// <summary>
-    /// Succeeds without a node if the number does not fall, so that a hook does not block the repair of a cluster. That includes nodes
-    /// whose certificates are not accepted, because the blocked change may be the one that renews them.
+    /// Succeeds without a node if the number does not fall, so that a hook does not block the repair of a cluster. A node whose
+    /// certificate is not accepted counts as absent.
     /// </summary>
     private static async Task<int> RunAsync(AdminContact contact, ParseResult result, int count, CancellationToken cancellationToken)
     {
@@ -63,6 +63,21 @@ internal static class ShrinkCommand
             hasAnswered = true;
             return await ShrinkAsync(client, admin, count, cancellationToken);
         }
+    }
+
+    /// <summary>Describes the recovery that the command must wait for, and what holds it up. Returns null if no node recovers.</summary>
+    internal static string? DescribeWait(NodeView[] views)
+    {
+        if (Array.Find(views, static view => view.Report is { IsRecovering: true }) is not { Node: var recovering })
+        {
+            return null;
+        }
+
+        var waiting = $"Waiting until {NamedNode.Describe(recovering)} has recovered the data it lost";
+        return Array.Find(views, static view => view is { Report: null, Node: { Up: false, Removed: false } }) is { Node: var down }
+            ? $"{waiting}. That may need {NamedNode.Describe(down)}, which is down. "
+                + "If only the waiting change can mend it, make the change without this hook, and with the same number of replicas"
+            : waiting;
     }
 
     private static async Task<int> ShrinkAsync(AdminClient client, IPEndPoint contact, int count, CancellationToken cancellationToken)
@@ -102,14 +117,14 @@ internal static class ShrinkCommand
         {
             var first = await client.GetAsync(contact, "/api/status", AdminJson.Default.StatusReport, cancellationToken);
             var views = await NodeView.AllAsync(client, contact, first, cancellationToken);
-            if (Array.Find(views, static view => view.Report is { IsRecovering: true }) is not { Node: var node })
+            if (DescribeWait(views) is not { } wait)
             {
                 return;
             }
 
-            if (reported.Add(node.Id))
+            if (reported.Add(wait))
             {
-                Console.WriteLine($"Waiting until {NamedNode.Describe(node)} has recovered the data it lost");
+                Console.WriteLine(wait);
             }
 
             await Task.Delay(Pause, cancellationToken);

@@ -85,13 +85,15 @@ internal sealed class AdminContact
 
             return await run(client, admin);
         }
+        catch (FormatException e) when (e.InnerException is SocketException)
+        {
+            // The name may be mistyped. But on Kubernetes, a service without a ready pod has no address either.
+            unanswered?.Invoke(e.Message);
+            await Console.Error.WriteLineAsync($"coterie: {e.Message}");
+            return await CqlContact.FailAsync(Contact.Hint(address: null, Deployment.Here), ExitCodes.Usage);
+        }
         catch (FormatException e)
         {
-            if (e.InnerException is SocketException)
-            {
-                unanswered?.Invoke(e.Message);
-            }
-
             return await CqlContact.FailAsync(e.Message, ExitCodes.Usage);
         }
         catch (AdminRefusedException e) when (e.IsOfAccess)

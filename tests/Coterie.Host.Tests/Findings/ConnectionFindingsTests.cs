@@ -109,6 +109,20 @@ public sealed class ConnectionFindingsTests
         advice, new FakeCluster().Kill(2).ChangeAll(
             report => report with { RunBy = runBy }).Survey.Findings()[0].Next, StringComparison.Ordinal);
 
+    [Theory]
+    [InlineData("systemd", "coterie cert node")]
+    [InlineData("kubernetes", "tls.generation")]
+    public void The_advice_on_a_certificate_is_for_the_place_where_the_nodes_run(string runBy, string advice)
+    {
+        var survey = Failing("Certificate", 2)
+            .Change(1, report => report with { RunBy = runBy, CertificateEnds = DateTimeOffset.UnixEpoch, CertificateProblem = "no key" })
+            .Survey;
+        var findings = survey.Findings().Where(static finding => finding.Kind != FindingKinds.NodeDown).ToList();
+
+        Assert.Equal(3, findings.Count);
+        Assert.All(findings, finding => Assert.Contains(advice, finding.Next, StringComparison.Ordinal));
+    }
+
     private static FakeCluster Failing(string kind, params int[] nodes) => new FakeCluster().Kill(nodes).Change(1, report =>
         report with { ConnectFailures = [.. nodes.Select(node => new ConnectFailureReport($"id{node}", "", kind, "the reason"))] });
 }

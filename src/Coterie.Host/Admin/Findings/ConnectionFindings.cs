@@ -8,13 +8,10 @@ namespace Coterie.Host.Admin.Findings;
 /// <summary>Finds why connections between nodes fail, or soon will: certificates, versions, clocks, names and other clusters.</summary>
 internal static class ConnectionFindings
 {
-    public const string Renew = "Run `coterie cert node HOST --out NEW` where `authority.key` is. "
-        + "Copy the two files over the node's `Tls:Certificate` and `Tls:Key`; no restart is needed.";
-
     public const string MendFirst = "First mend the connections that fail.";
 
     public static IEnumerable<Finding> Of(ClusterSurvey survey) =>
-        Failures(survey).Concat(survey.Reports.SelectMany(report => Certificates(NameOf(survey, report), report, survey.Now)));
+        Failures(survey).Concat(survey.Reports.SelectMany(report => Certificates(survey, report)));
 
     /// <summary>
     /// Describes connection failures of one kind: the peers, the cause and the remedy. Each failure can have different details,
@@ -58,7 +55,7 @@ internal static class ConnectionFindings
     private static string Remedy(ConnectFailureKind kind, Deployment deployment) => kind switch
     {
         ConnectFailureKind.Certificate =>
-            $"Renew the certificate that is not accepted. {Renew} If it is valid, compare `Tls:Authorities` on these nodes.",
+            $"Renew the certificate that is not accepted. {deployment.Renew} If it is valid, compare `Tls:Authorities` on these nodes.",
         ConnectFailureKind.Closed => $"Compare `Peer:Tls` on these nodes, and read the log of the node that closes them{deployment.Log}. "
             + "If a proxy accepts its connections, that node may be down instead.",
         ConnectFailureKind.Version => "Start the older node with the version that the others run. `coterie format` shows the levels.",
@@ -73,8 +70,9 @@ internal static class ConnectionFindings
         _ => "Check the firewall and the routes for the peer port, in both directions.",
     };
 
-    private static IEnumerable<Finding> Certificates(string name, StatusReport report, DateTimeOffset now)
+    private static IEnumerable<Finding> Certificates(ClusterSurvey survey, StatusReport report)
     {
+        var (name, now) = (NameOf(survey, report), survey.Now);
         if (report.CertificateEnds is { } end && end - now < TlsOptions.WarnsBefore)
         {
             var (hasExpired, day) = (end <= now, end.UtcDateTime.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture));
@@ -84,7 +82,7 @@ internal static class ConnectionFindings
                 Outage = hasExpired,
                 Effect = $"New connections to {name} {(hasExpired ? "fail" : $"will fail in {Age((end - now).TotalSeconds)}")}",
                 Cause = $"it has a certificate that {(hasExpired ? "expired" : "expires")} on {day} (its own or an issuer's)",
-                Next = $"{Renew} If the authority expires, all nodes need a new one first.",
+                Next = $"{survey.Deployment.Renew} If the authority expires, all nodes need a new one first.",
             };
         }
 
@@ -95,7 +93,7 @@ internal static class ConnectionFindings
                 Kind = FindingKinds.CertificateUnusable,
                 Effect = $"{name} could not rejoin the cluster after a restart",
                 Cause = problem,
-                Next = Renew,
+                Next = survey.Deployment.Renew,
             };
         }
     }

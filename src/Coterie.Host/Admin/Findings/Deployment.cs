@@ -1,7 +1,8 @@
 namespace Coterie.Host.Admin.Findings;
 
 /// <summary>
-/// The service manager that runs a node. It determines the commands that messages suggest for starting the node and reading its log.
+/// The service manager that runs a node. It determines the commands that messages suggest for starting the node, reading its log and
+/// renewing its certificate.
 /// </summary>
 /// <param name="Name">The value of <see cref="StatusReport.RunBy"/>.</param>
 /// <param name="Start">How to start a node that is down, as the end of a sentence.</param>
@@ -25,6 +26,13 @@ internal sealed record Deployment(string? Name, string Start, string Log)
         Environment.GetEnvironmentVariable("KUBERNETES_SERVICE_HOST") is not null ? Kubernetes
         : UnitFolders.Any(static folder => File.Exists(Path.Combine(folder, "coterie.service"))) ? Systemd
         : Unknown;
+
+    /// <summary>How to renew a node's certificate, as whole sentences.</summary>
+    public string Renew => this == Kubernetes
+        ? "Raise the chart's `tls.generation` with `helm upgrade`, and add `--no-hooks` if the certificate has expired. "
+            + "With `tls.existingSecret`, renew that secret instead. No restart is needed."
+        : "Run `coterie cert node HOST --out NEW` where `authority.key` is. "
+            + "Copy the two files over the node's `Tls:Certificate` and `Tls:Key`; no restart is needed.";
 
     public static Deployment Named(string? name) => Array.Find([Dev, Systemd, Kubernetes], one => one.Name == name) ?? Unknown;
 }

@@ -43,13 +43,13 @@ internal static class StopCheck
         if (expired.Count > 0)
         {
             var cause = $"the certificate of {List(expired)} has expired, or is about to";
-            yield return Reason("Connections that a restart closes could not be opened again", cause, ConnectionFindings.Renew);
+            yield return Reason("Connections that a restart closes could not be opened again", cause, survey.Deployment.Renew);
         }
 
         foreach (var member in survey.Members.Where(member => stopped.Contains(member) && member.Report?.CertificateProblem is not null))
         {
             yield return Reason(
-                $"{member.Name} could not rejoin the cluster", member.Report!.CertificateProblem!, ConnectionFindings.Renew);
+                $"{member.Name} could not rejoin the cluster", member.Report!.CertificateProblem!, survey.Deployment.Renew);
         }
     }
 
