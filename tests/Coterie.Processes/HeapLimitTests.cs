@@ -18,7 +18,7 @@ public sealed class HeapLimitTests
     [Quick]
     public Task Many_aggregates_of_a_large_value_are_refused_before_they_exhaust_the_heap() => SurviveAsync(static async (node, client) =>
     {
-        await SendAllAsync(node.Cql, 1, static _ => Query("INSERT INTO shop.cart (id, v) VALUES (1, ?)", new byte[14 * Megabyte]));
+        await InsertLargeValueAsync(node.Cql, id: 1);
 
         var refusal = await Assert.ThrowsAsync<CqlErrorException>(() => client.AskAsync($"SELECT {string.Join(',', Enumerable.Repeat("max(v)", 100))} FROM shop.cart WHERE id = 1"));
 
@@ -44,7 +44,7 @@ public sealed class HeapLimitTests
         Assert.All(outcomes, static outcome => Assert.Equal(SigningClient.Done, outcome));
 
         // JSON has six characters for each zero.
-        await SendAllAsync(node.Cql, 1, static _ => Query("INSERT INTO shop.cart (id, v) VALUES (1, ?)", new byte[14 * Megabyte]));
+        await InsertLargeValueAsync(node.Cql, id: 1);
         var often = string.Join(',', Enumerable.Repeat("[max(v)]", 12));
         foreach (var selected in new[] { "JSON v", often })
         {
@@ -63,7 +63,7 @@ public sealed class HeapLimitTests
         await client.EventuallyAsync($"INSERT INTO shop.cart (id, v) VALUES (-2, '{new string('a', 1_000_000)}')", Model.Consistency.ConsistencyLevel.One);
         var often = string.Join(',', Enumerable.Repeat('v', 2_000));
         await Task.WhenAll(new[] { often, often, often, $"[{often}]" }.Select(selected => SendAllAsync(node.Cql, 4, _ => Query($"SELECT {selected} FROM shop.cart WHERE id = ?", Int(-2)))));
-        await SendAllAsync(node.Cql, 1, static _ => Query("INSERT INTO shop.cart (id, v) VALUES (-3, ?)", new byte[14 * Megabyte]));
+        await InsertLargeValueAsync(node.Cql, id: -3);
         await Task.WhenAll(Enumerable.Range(0, 80).Select(_ => SendAllAsync(node.Cql, 1, static _ => Query("SELECT v FROM shop.cart WHERE id = ?", Int(-3)))));
         await PutLargeItemsAsync(DynamoOf(node));
     });
@@ -87,9 +87,15 @@ public sealed class HeapLimitTests
 
     private static IPEndPoint DynamoOf(NodeConfiguration node) => new(node.Address, 8000);
 
-    /// <summary>Sends compressed frames of protocol v4.</summary>
-    private static async Task SendAllAsync(IPEndPoint node, int count, Func<int, (byte Opcode, byte[] Body)> request, bool atOnce = true)
+    /// <summary>Repeats the write while it is refused as overload, because the reads that follow prove nothing without the row.</summary>
+    private static Task InsertLargeValueAsync(IPEndPoint node, int id) => Until.TrueAsync("the large value is written", async () =>
+        await SendAllAsync(node, 1, _ => Query($"INSERT INTO shop.cart (id, v) VALUES ({id}, ?)", new byte[14 * Megabyte])) == 1);
+
+    /// <summary>Sends compressed frames of protocol v4, and returns the number of requests that have succeeded.</summary>
+    private static async Task<int> SendAllAsync(
+        IPEndPoint node, int count, Func<int, (byte Opcode, byte[] Body)> request, bool atOnce = true)
     {
+        var succeeded = 0;
         using var connection = await RawConnection.OpenAsync(node);
         await connection.SendAsync(RawConnection.Frame(1, [0, 2, 0, 11, .. "CQL_VERSION"u8, 0, 5, .. "3.0.0"u8, 0, 11, .. "COMPRESSION"u8, 0, 3, .. "lz4"u8]));
         await connection.ReceiveAsync();
@@ -100,8 +106,11 @@ public sealed class HeapLimitTests
             {
                 var (opcode, body) = (await connection.ReceiveAsync())!.Value;
                 Assert.True(opcode == RawConnection.Result || BinaryPrimitives.ReadInt32BigEndian(body) is Overloaded || Encoding.UTF8.GetString(body).Contains(" bytes", StringComparison.Ordinal), Encoding.UTF8.GetString(body));
+                succeeded += opcode == RawConnection.Result ? 1 : 0;
             }
         }
+
+        return succeeded;
 
         byte[] Frame(int stream)
         {
