@@ -12,6 +12,7 @@ public sealed class ReleasedClientTests(SharedCluster shared)
     private const string Create = "CREATE TABLE shared.released (k int PRIMARY KEY) WITH feed = {'shards': 1}";
 
     [Fact]
+    [Long]
     public async Task It_continues_after_undrop_and_fails_at_a_break_and_this_client_reports_its_checkpoints()
     {
         var context = new ReleasedContext(Path.GetDirectoryName(await Repository.ReleasedAsync("0.10.0"))!);
