@@ -15,10 +15,8 @@ internal static class Contact
     {
         const string Another = "name a node that is running with --contact HOST[:PORT]";
         var isLocal = address is not null && IPAddress.IsLoopback(address.Address);
-        return here == Deployment.Kubernetes ? $"{Another}, or check the pod with 'kubectl describe pod POD' and 'kubectl logs POD'"
-            : here == Deployment.Systemd ? $"{Another}, or check the service with 'systemctl status coterie' and 'journalctl -u coterie'"
-            : isLocal ? $"{Another}, or start a local cluster with 'coterie dev'"
-            : Another;
+        var alternative = here.Check ?? (isLocal ? "start a local cluster with 'coterie dev'" : null);
+        return alternative is null ? Another : $"{Another}, or {alternative}";
     }
 
     /// <exception cref="FormatException">The text is not a valid address, or the host name does not resolve.</exception>

@@ -181,6 +181,19 @@ public sealed class ReportTests(SharedCluster shared)
     }
 
     [Fact]
+    public async Task A_contact_whose_name_does_not_resolve_gets_advice_for_the_deployment()
+    {
+        // A label of more than 63 characters fails without a query to a name server.
+        var name = new string('a', 64) + ".invalid";
+
+        var refused = await CoterieCommand.RunAsync(["status", "--contact", name], input: null, [("KUBERNETES_SERVICE_HOST", "set")]);
+
+        Assert.Equal(64, refused.ExitCode);
+        Assert.StartsWith($"coterie: {name}: ", refused.ErrorLines[0], StringComparison.Ordinal);
+        Assert.Contains("kubectl describe pod", refused.ErrorLines[1], StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Scripts_get_JSON_and_an_exit_status_from_whichever_nodes_are_left()
     {
         await using var cluster = await PatientCluster.StartAsync();

@@ -14,10 +14,18 @@ internal sealed record Deployment(string? Name, string Start, string Log)
     public static Deployment Dev { get; } =
         new("dev", ": `coterie start --config FILE`, with the `coterie.json` in its data directory", " in its data directory");
 
-    public static Deployment Systemd { get; } = new("systemd", ": `systemctl start coterie`", ": `journalctl -u coterie`");
+    public static Deployment Systemd { get; } = new("systemd", ": `systemctl start coterie`", ": `journalctl -u coterie`")
+    {
+        Check = "check the service with 'systemctl status coterie' and 'journalctl -u coterie'",
+    };
 
     public static Deployment Kubernetes { get; } =
-        new("kubernetes", ": `kubectl describe pod POD` says why a pod does not run", ": `kubectl logs POD`");
+        new("kubernetes", ": `kubectl describe pod POD` says why a pod does not run", ": `kubectl logs POD`")
+        {
+            Check = "check the pod with 'kubectl describe pod POD' and 'kubectl logs POD'",
+            Renew = "Raise the chart's `tls.generation` with `helm upgrade`, and add `--no-hooks` if the certificate has expired. "
+                + "With `tls.existingSecret`, renew that secret instead. No restart is needed.",
+        };
 
     public static Deployment Unknown { get; } = new(null, "", "");
 
@@ -27,12 +35,12 @@ internal sealed record Deployment(string? Name, string Start, string Log)
         : UnitFolders.Any(static folder => File.Exists(Path.Combine(folder, "coterie.service"))) ? Systemd
         : Unknown;
 
+    /// <summary>How to find out why a node does not answer, as a clause. Null if there is no service manager to ask.</summary>
+    public string? Check { get; private init; }
+
     /// <summary>How to renew a node's certificate, as whole sentences.</summary>
-    public string Renew => this == Kubernetes
-        ? "Raise the chart's `tls.generation` with `helm upgrade`, and add `--no-hooks` if the certificate has expired. "
-            + "With `tls.existingSecret`, renew that secret instead. No restart is needed."
-        : "Run `coterie cert node HOST --out NEW` where `authority.key` is. "
-            + "Copy the two files over the node's `Tls:Certificate` and `Tls:Key`; no restart is needed.";
+    public string Renew { get; private init; } = "Run `coterie cert node HOST --out NEW` where `authority.key` is. "
+        + "Copy the two files over the node's `Tls:Certificate` and `Tls:Key`; no restart is needed.";
 
     public static Deployment Named(string? name) => Array.Find([Dev, Systemd, Kubernetes], one => one.Name == name) ?? Unknown;
 }
