@@ -1,6 +1,5 @@
 using Coterie.Cli.Members;
-using Coterie.Cli.Status;
-using Coterie.Host.Admin;
+using static Coterie.Cli.Tests.Status.TestViews;
 
 namespace Coterie.Cli.Tests.Members;
 
@@ -22,11 +21,4 @@ public sealed class ShrinkWaitTests
         Assert.StartsWith($"{Waiting}. That may need b:9042 (b), which is down.", wait, StringComparison.Ordinal);
         Assert.Contains("without this hook", wait, StringComparison.Ordinal);
     }
-
-    private static NodeView Up(string id, int incomplete) =>
-        new(Peer(id, up: true), new StatusReport("test", "", 1, id, 1, true, 1, 1, []) { Incomplete = incomplete });
-
-    private static NodeView Down(string id) => new(Peer(id, up: false), null);
-
-    private static PeerReport Peer(string id, bool up) => new(id, "dc1", "rack1", "", $"{id}:9042", "", up, null);
 }

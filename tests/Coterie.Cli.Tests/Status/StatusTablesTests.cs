@@ -1,6 +1,7 @@
 using Coterie.Cli.Cql;
 using Coterie.Cli.Status;
 using Coterie.Host.Admin;
+using static Coterie.Cli.Tests.Status.TestViews;
 
 namespace Coterie.Cli.Tests.Status;
 
@@ -71,7 +72,7 @@ public sealed class StatusTablesTests
     {
         var upgraded = Changed("a", static report => report with { Version = "0.12.0", FreeBytes = 3L << 30 });
 
-        Assert.DoesNotContain("version", Lines(200, upgraded, new NodeView(Peer("b", up: false), null))[1], StringComparison.Ordinal);
+        Assert.DoesNotContain("version", Lines(200, upgraded, Down("b"))[1], StringComparison.Ordinal);
         Assert.Matches(@"0\.12\.0 .* 3 GiB .*\n.*0\.11\.0 or older", string.Join('\n', Lines(200, upgraded, View("b", epoch: 1))));
     }
 
@@ -130,6 +131,4 @@ public sealed class StatusTablesTests
     private static NodeView View(string id, long epoch, string? down = null) =>
         new(Peer(id, up: true), new StatusReport("c", "1", epoch, id, 1, Ready: true, 5, 0,
             [.. Names.Select(name => Peer(name, name != down))]));
-
-    private static PeerReport Peer(string id, bool up) => new(id, "dc1", "r1", "", $"{id}:9042", "", up, null);
 }

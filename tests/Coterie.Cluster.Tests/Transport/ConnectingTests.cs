@@ -41,47 +41,47 @@ public sealed class ConnectingTests : IAsyncLifetime
     public async Task A_member_that_has_moved_is_found_at_its_announced_address()
     {
         _one.Book[_two.Id] = TestNode.AddressOf(8);
-        Assert.Equal(ReplyStatus.Unreachable, await AskAsync(_two.Id));
+        Assert.Equal(ReplyStatus.Unreachable, await _one.AskAsync(_two.Id));
         var greeting = new Waiter();
         _two.Messenger.Send(_one.Id, Verb.Heartbeat, [], Second, greeting, 0);
         Assert.Equal(ReplyStatus.Ok, (await greeting.ReplyAsync()).Status);
 
         Assert.Equal(_two.Address, _one.Messenger.AnnouncedAddressOf(_two.Id));
-        Assert.Equal(ReplyStatus.Unreachable, await AskAsync(_two.Id));
+        Assert.Equal(ReplyStatus.Unreachable, await _one.AskAsync(_two.Id));
         _time.Advance(Second);
-        Assert.Equal(ReplyStatus.Ok, await AskAsync(_two.Id));
+        Assert.Equal(ReplyStatus.Ok, await _one.AskAsync(_two.Id));
     }
 
     [Fact]
     public async Task A_down_node_is_unreachable_at_once_and_reconnects_back_off()
     {
-        Assert.Equal(ReplyStatus.Unreachable, await AskAsync(TestNode.IdOf(3)));
+        Assert.Equal(ReplyStatus.Unreachable, await _one.AskAsync(TestNode.IdOf(3)));
         Assert.Equal(1, _one.Messenger.Counters.ConnectFailures.Value);
-        Assert.Equal(ReplyStatus.Unreachable, await AskAsync(TestNode.IdOf(3)));
+        Assert.Equal(ReplyStatus.Unreachable, await _one.AskAsync(TestNode.IdOf(3)));
         Assert.Equal(1, _one.Messenger.Counters.ConnectFailures.Value);
         _time.Advance(TimeSpan.FromMilliseconds(51));
-        Assert.Equal(ReplyStatus.Unreachable, await AskAsync(TestNode.IdOf(3)));
+        Assert.Equal(ReplyStatus.Unreachable, await _one.AskAsync(TestNode.IdOf(3)));
         Assert.Equal(2, _one.Messenger.Counters.ConnectFailures.Value);
     }
 
     [Fact]
     public async Task A_non_member_is_unreachable() =>
-        Assert.Equal(ReplyStatus.Unreachable, await AskAsync(TestNode.IdOf(77)));
+        Assert.Equal(ReplyStatus.Unreachable, await _one.AskAsync(TestNode.IdOf(77)));
 
     [Fact]
     public async Task An_inbound_connection_from_a_peer_ends_the_reconnect_backoff()
     {
         await using var three = new TestNode(_network, _time, 3);
-        Assert.Equal(ReplyStatus.Unreachable, await AskAsync(three.Id));
+        Assert.Equal(ReplyStatus.Unreachable, await _one.AskAsync(three.Id));
         three.Handle(Verb.Read, static (in Request request) => request.Reply.Send(ReplyStatus.Ok, []));
         await three.StartAsync();
-        Assert.Equal(ReplyStatus.Unreachable, await AskAsync(three.Id));
+        Assert.Equal(ReplyStatus.Unreachable, await _one.AskAsync(three.Id));
 
         var greeted = new TaskCompletionSource<NodeId>();
         _one.Messenger.PeerGreeted += peer => greeted.TrySetResult(peer);
         three.Messenger.Send(_one.Id, Verb.Read, "x"u8, Second, new Waiter(), 0);
         Assert.Equal(three.Id, await greeted.Task);
-        Assert.Equal(ReplyStatus.Ok, await AskAsync(three.Id));
+        Assert.Equal(ReplyStatus.Ok, await _one.AskAsync(three.Id));
     }
 
     [Fact]
@@ -89,11 +89,11 @@ public sealed class ConnectingTests : IAsyncLifetime
     {
         await using var three = new TestNode(_network, _time, 3) { ClusterId = OtherCluster };
         await three.StartAsync();
-        Assert.Equal(ReplyStatus.Unreachable, await AskAsync(three.Id));
+        Assert.Equal(ReplyStatus.Unreachable, await _one.AskAsync(three.Id));
         Assert.Equal(1, three.Messenger.Counters.Refusals.Value);
 
         _one.Book[TestNode.IdOf(8)] = _two.Address;
-        Assert.Equal(ReplyStatus.Unreachable, await AskAsync(TestNode.IdOf(8)));
+        Assert.Equal(ReplyStatus.Unreachable, await _one.AskAsync(TestNode.IdOf(8)));
 
         await using var copy = new TestNode(_network, _time, 4, id: _one.Id);
         await copy.StartAsync();
@@ -127,7 +127,7 @@ public sealed class ConnectingTests : IAsyncLifetime
         async Task ExpectAsync(ConnectFailureKind? kind)
         {
             _time.Advance(2 * Second);
-            await AskAsync(id);
+            await _one.AskAsync(id);
             Assert.Equal(kind, Assert.Single(_one.Messenger.Peers()).Failure?.Kind);
             Assert.Equal(kind, (await _one.Messenger.TryNewConnectionAsync(id, TestNode.AddressOf(3), Second))?.Kind);
         }
@@ -199,14 +199,7 @@ public sealed class ConnectingTests : IAsyncLifetime
 
     private async Task<ConnectFailure?> FailureAsync(NodeId target)
     {
-        Assert.Equal(ReplyStatus.Unreachable, await AskAsync(target));
+        Assert.Equal(ReplyStatus.Unreachable, await _one.AskAsync(target));
         return Assert.Single(_one.Messenger.Peers()).Failure;
-    }
-
-    private async Task<ReplyStatus> AskAsync(NodeId target)
-    {
-        var waiter = new Waiter();
-        _one.Messenger.Send(target, Verb.Read, "x"u8, Second, waiter, 0);
-        return (await waiter.ReplyAsync()).Status;
     }
 }

@@ -81,11 +81,11 @@ public sealed class MessengerTests : IAsyncLifetime
     public async Task A_node_with_unconfirmed_membership_answers_heartbeats_but_no_data_requests()
     {
         _two.Messenger.AnswersMembers = false;
-        Assert.Equal(ReplyStatus.Overloaded, await AskAsync(_two.Id));
-        Assert.Equal(ReplyStatus.Ok, await AskAsync(_two.Id, Verb.Heartbeat));
+        Assert.Equal(ReplyStatus.Overloaded, await _one.AskAsync(_two.Id));
+        Assert.Equal(ReplyStatus.Ok, await _one.AskAsync(_two.Id, Verb.Heartbeat));
 
         _two.Messenger.AnswersMembers = true;
-        Assert.Equal(ReplyStatus.Ok, await AskAsync(_two.Id));
+        Assert.Equal(ReplyStatus.Ok, await _one.AskAsync(_two.Id));
     }
 
     [Fact]
@@ -140,7 +140,7 @@ public sealed class MessengerTests : IAsyncLifetime
         Assert.Equal(ReplyStatus.Timeout, (await waiter.ReplyAsync()).Status);
 
         reply.Send(ReplyStatus.Ok, []);
-        await AskAsync(TestNode.IdOf(target));
+        await _one.AskAsync(TestNode.IdOf(target));
         Assert.Equal(1, _one.Messenger.Counters.LateReplies.Value);
         Assert.Equal(1, _one.Messenger.Counters.Timeouts.Value);
     }
@@ -177,7 +177,7 @@ public sealed class MessengerTests : IAsyncLifetime
         _network.Last().Abort();
         Assert.Equal(ReplyStatus.Lost, (await waiter.ReplyAsync(2)).Status);
         Assert.Equal(_two.Id, await lost.Task);
-        Assert.Equal(ReplyStatus.Ok, await AskAsync(_two.Id));
+        Assert.Equal(ReplyStatus.Ok, await _one.AskAsync(_two.Id));
     }
 
     /// <summary>A peer that loses power does not close its connections.</summary>
@@ -186,7 +186,7 @@ public sealed class MessengerTests : IAsyncLifetime
     [InlineData(true)]
     public async Task A_connection_is_closed_if_no_request_on_it_is_answered(bool answersOthers)
     {
-        await AskAsync(_two.Id);
+        await _one.AskAsync(_two.Id);
         var connection = _network.Last();
 
         // Time must stand still once the connection is closed, or the next attempt to connect could time out.
@@ -198,7 +198,7 @@ public sealed class MessengerTests : IAsyncLifetime
             Assert.NotEqual(ReplyStatus.Ok, (await waiter.ReplyAsync()).Status);
             if (answersOthers)
             {
-                Assert.Equal(ReplyStatus.Ok, await AskAsync(_two.Id));
+                Assert.Equal(ReplyStatus.Ok, await _one.AskAsync(_two.Id));
             }
         }
 
@@ -208,7 +208,7 @@ public sealed class MessengerTests : IAsyncLifetime
         ReplyStatus status;
         do
         {
-            status = await AskAsync(_two.Id);
+            status = await _one.AskAsync(_two.Id);
         }
         while (status == ReplyStatus.Lost);
         Assert.Equal(ReplyStatus.Ok, status);
@@ -217,7 +217,7 @@ public sealed class MessengerTests : IAsyncLifetime
     [Fact]
     public async Task Aborting_a_peer_fails_its_requests_in_flight()
     {
-        await AskAsync(_two.Id);
+        await _one.AskAsync(_two.Id);
         var waiter = new Waiter();
         _one.Messenger.Send(_two.Id, Verb.Mutate, "x"u8, Second, waiter, 0);
         _one.Messenger.Abort(_two.Id);
@@ -248,10 +248,10 @@ public sealed class MessengerTests : IAsyncLifetime
             _one.Messenger.Send(_one.Id, Verb.Mutate, [], Second, waiter, slot);
         }
 
-        Assert.Equal(ReplyStatus.Overloaded, await AskAsync(_one.Id));
+        Assert.Equal(ReplyStatus.Overloaded, await _one.AskAsync(_one.Id));
         _time.Advance(TimeSpan.FromSeconds(2));
         Assert.Equal(ReplyStatus.Timeout, (await waiter.ReplyAsync(999)).Status);
-        Assert.Equal(ReplyStatus.Ok, await AskAsync(_one.Id));
+        Assert.Equal(ReplyStatus.Ok, await _one.AskAsync(_one.Id));
     }
 
     [Theory]
@@ -260,10 +260,10 @@ public sealed class MessengerTests : IAsyncLifetime
     public async Task A_throwing_handler_or_an_unknown_verb_fails_the_request(int target)
     {
         _handleMutate = static (in Request _) => throw new MalformedDataException("nonsense");
-        Assert.Equal(ReplyStatus.Failed, await AskAsync(TestNode.IdOf(target), Verb.Mutate));
+        Assert.Equal(ReplyStatus.Failed, await _one.AskAsync(TestNode.IdOf(target), Verb.Mutate));
         _handleMutate = static (in Request _) => throw new BrokenRequestException("poison");
-        Assert.Equal(ReplyStatus.Failed, await AskAsync(TestNode.IdOf(target), Verb.Mutate));
-        Assert.Equal(ReplyStatus.Failed, await AskAsync(TestNode.IdOf(target), (Verb)200));
+        Assert.Equal(ReplyStatus.Failed, await _one.AskAsync(TestNode.IdOf(target), Verb.Mutate));
+        Assert.Equal(ReplyStatus.Failed, await _one.AskAsync(TestNode.IdOf(target), (Verb)200));
         Assert.Equal(3, (target == 1 ? _one : _two).Messenger.Counters.FailedRequests.Value);
     }
 
@@ -282,7 +282,7 @@ public sealed class MessengerTests : IAsyncLifetime
         var (status, body) = await waiter.ReplyAsync();
         Assert.Equal((ReplyStatus.Failed, 0), (status, body.Length));
         Assert.Equal(1, (target == 1 ? _one : _two).Messenger.Counters.FailedRequests.Value);
-        Assert.Equal(ReplyStatus.Ok, await AskAsync(_two.Id));
+        Assert.Equal(ReplyStatus.Ok, await _one.AskAsync(_two.Id));
     }
 
     [Fact]
@@ -292,7 +292,7 @@ public sealed class MessengerTests : IAsyncLifetime
         three.Handle(Verb.Mutate, (in Request request) => _handleMutate(request));
         three.Handle(Verb.Read, static (in Request request) => request.Reply.Send(ReplyStatus.Ok, request.Body));
         await three.StartAsync();
-        Assert.Equal(ReplyStatus.Ok, await AskAsync(three.Id));
+        Assert.Equal(ReplyStatus.Ok, await _one.AskAsync(three.Id));
         var kept = new List<ReplyTo>();
         var all = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         _handleMutate = (in Request request) =>
@@ -324,7 +324,7 @@ public sealed class MessengerTests : IAsyncLifetime
 
         Assert.Contains(ReplyStatus.Overloaded, replies);
         Assert.DoesNotContain(ReplyStatus.Unreachable, replies);
-        Assert.Equal(ReplyStatus.Ok, await AskAsync(three.Id));
+        Assert.Equal(ReplyStatus.Ok, await _one.AskAsync(three.Id));
     }
 
     [Fact]
@@ -354,8 +354,8 @@ public sealed class MessengerTests : IAsyncLifetime
         var waiter = new Waiter();
         _one.Messenger.Send(_two.Id, Verb.Read, "x"u8, Second, waiter, 0);
         Assert.Equal((_one.Id, new Epoch(4)), await asked.Task);
-        Assert.Equal(ReplyStatus.Ok, await AskAsync(_two.Id, Verb.Heartbeat));
-        Assert.Equal(ReplyStatus.Stale, await AskAsync(_two.Id, Verb.MetadataPull));
+        Assert.Equal(ReplyStatus.Ok, await _one.AskAsync(_two.Id, Verb.Heartbeat));
+        Assert.Equal(ReplyStatus.Stale, await _one.AskAsync(_two.Id, Verb.MetadataPull));
         Assert.False(waiter.IsDone);
 
         caughtUp.SetResult();
@@ -375,7 +375,7 @@ public sealed class MessengerTests : IAsyncLifetime
             _one.Messenger.Send(_two.Id, Verb.Read, "x"u8, Second, waiter, slot);
         }
 
-        Assert.Equal(ReplyStatus.Overloaded, await AskAsync(_two.Id));
+        Assert.Equal(ReplyStatus.Overloaded, await _one.AskAsync(_two.Id));
         giveUp.SetResult();
         Assert.Equal(ReplyStatus.Failed, (await waiter.ReplyAsync(2)).Status);
     }
@@ -391,14 +391,14 @@ public sealed class MessengerTests : IAsyncLifetime
             return Task.CompletedTask;
         };
         _two.Current = new Epoch(9);
-        Assert.Equal(ReplyStatus.Ok, await AskAsync(_two.Id, Verb.Heartbeat));
+        Assert.Equal(ReplyStatus.Ok, await _one.AskAsync(_two.Id, Verb.Heartbeat));
         Assert.Equal((_two.Id, new Epoch(9)), await asked.Task);
     }
 
     [Fact]
     public async Task A_damaged_frame_ends_the_connection()
     {
-        await AskAsync(_two.Id);
+        await _one.AskAsync(_two.Id);
         var raw = await _network.ConnectAsync(TestNode.AddressOf(9), _two.Address, CancellationToken.None);
         var version = Handshake.VersionOf(FormatLevel.Newest);
         var hello = new Handshake(version, version, ConnectionClass.Requests, HandshakeRefusal.None, _one.ClusterId, TestNode.IdOf(9), new Epoch(1), Now(), 0);
@@ -420,14 +420,14 @@ public sealed class MessengerTests : IAsyncLifetime
         }
 
         Assert.Equal(1, _two.Messenger.Counters.MalformedFrames.Value);
-        Assert.Equal(ReplyStatus.Ok, await AskAsync(_two.Id));
+        Assert.Equal(ReplyStatus.Ok, await _one.AskAsync(_two.Id));
     }
 
     [Fact]
     public async Task Disposing_fails_all_pending_requests()
     {
         var waiter = new Waiter(2);
-        await AskAsync(_two.Id);
+        await _one.AskAsync(_two.Id);
         _one.Messenger.Send(_two.Id, Verb.Mutate, [], Second, waiter, 0);
         _one.Messenger.Send(_one.Id, Verb.Mutate, [], Second, waiter, 1);
         await _one.Messenger.DisposeAsync();
@@ -436,13 +436,6 @@ public sealed class MessengerTests : IAsyncLifetime
     }
 
     private long Now() => _time.Microseconds();
-
-    private async Task<ReplyStatus> AskAsync(NodeId target, Verb verb = Verb.Read)
-    {
-        var waiter = new Waiter();
-        _one.Messenger.Send(target, verb, "x"u8, Second, waiter, 0);
-        return (await waiter.ReplyAsync()).Status;
-    }
 
     /// <summary>Blocks the thread that delivers replies.</summary>
     private sealed class HoldUp : IReplySink, IDisposable
