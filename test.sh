@@ -156,9 +156,9 @@ run_in_halves() {
     # They wait for the other suites, so they get more time.
     limited=(timeout --foreground --kill-after=30 4800)
     local first status=0
-    run_project "$1" '(*.Member*)|(*.Items)' "$1.1" nice -n 19 >"$results/$1.1.out" 2>&1 &
+    run_project "$1" '(*.Member*)|(*.Items)|(*.Paxos)' "$1.1" nice -n 19 >"$results/$1.1.out" 2>&1 &
     first=$!
-    run_project "$1" '(!*.Member*)&(!*.Items)' "$1.2" nice -n 19 || status=1
+    run_project "$1" '(!*.Member*)&(!*.Items)&(!*.Paxos)' "$1.2" nice -n 19 || status=1
     wait $first || status=1
     cat "$results/$1.1.out"
     return $status
@@ -267,6 +267,12 @@ fi
 
 say "== the slowest tests; all times and logs are in ${results#"$root/"}"
 sort -k2,2nr "$all" | sed -nE '1,10s/^[^ ]+ ([^ ]+) /   \1 s  /p'
+stale="$(logged '^stale seed: ')"
+if [[ -n $stale ]]; then
+    say "== planted mistakes that searched for a new seed; COTERIE_REWRITE=1 ./test.sh Simulator records it"
+    say "$stale"
+fi
+
 if [[ $tier == long ]]; then
     say "== ${#wanted[@]} suites ran now, ${#earlier[@]} earlier on the same sources, and ${#not_run[@]} have not run on them"
     [[ ${#earlier[@]} -eq 0 ]] || say "from an earlier run: ${earlier[*]}"

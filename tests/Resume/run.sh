@@ -93,6 +93,11 @@ reports_aims() {
     told Bench.rest miss && runs 0 Bench.rest Bench.rest && runs 0 '' Bench.rest && said '^Bench.rest: aim missed: a figure$'
 }
 
+reports_stale_seeds() {
+    told Soak.day stale && runs 0 'Soak.day Soak.lab' --again Soak.day Soak.lab && said '^== planted mistakes that searched' &&
+        told Soak.day pass && runs 0 Soak.day --again Soak.day && ! grep '^== planted' "$work/output"
+}
+
 resumes_elsewhere() {
     told Chart.kubernetes pass && runs 0 '?*' && said ' and 0 have not run' &&
         git clone --quiet . ../second && mkdir ../second/artifacts && cp -r artifacts/results ../second/artifacts &&
@@ -110,5 +115,6 @@ check "changed code repeats all suites, a changed page only those that may read 
 check "a suite during which the sources changed, or that rewrote its expectations, runs again" distrusts_edits
 check "fresh seeds run until they have had their hours" counts_hours
 check "a missed aim is in the summary, and is no failure" reports_aims
+check "a stale seed is in the summary, and is no failure" reports_stale_seeds
 check "a whole run leaves nothing to do, also in another clone with a copy of the record" resumes_elsewhere
 finish

@@ -17,6 +17,7 @@ case $does in
     skip-one) echo "[skipped] 0 $name -- it was told to" ;;
     undo) echo more >>code.cs; git checkout --quiet code.cs ;;
     miss) echo "aim missed: a figure" ;;
+    stale) echo "stale seed: a test" ;;
     edit) echo more >>code.cs ;;
 esac
 

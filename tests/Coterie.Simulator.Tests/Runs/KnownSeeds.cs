@@ -5,7 +5,8 @@ namespace Coterie.Simulator.Tests.Runs;
 
 /// <summary>
 /// Remembers in <c>known-seeds.txt</c> the seed that last found each planted mistake. If a timing change makes a seed stale, its test
-/// searches for another, which is slower but does not fail. <c>COTERIE_REWRITE=1</c> records the seeds found.
+/// searches for another. That does not fail but can take minutes, so it prints a line for the summary of <c>test.sh</c>.
+/// <c>COTERIE_REWRITE=1</c> records the seeds found.
 /// </summary>
 internal static class KnownSeeds
 {
@@ -16,13 +17,18 @@ internal static class KnownSeeds
     /// <summary>Returns the first seed that finds the current test's mistake, trying the known seed first. Null if none does.</summary>
     public static ulong? Find(int count, Func<ulong, bool> finds)
     {
-        var found = Search(Read().GetValueOrDefault(Test, 1UL), count, finds);
+        var recorded = Read().GetValueOrDefault(Test, 1UL);
+        var found = Search(recorded, count, finds);
         if (found is { } seed && Environment.GetEnvironmentVariable("COTERIE_REWRITE") is { Length: > 0 })
         {
             // Read it again: another process may have recorded seeds during the search.
             var known = Read();
             known[Test] = seed;
             File.WriteAllLines(FilePath, known.Select(static pair => string.Create(CultureInfo.InvariantCulture, $"{pair.Value} {pair.Key}")));
+        }
+        else if (found is not null && found != recorded)
+        {
+            Console.WriteLine($"stale seed: {Test}");
         }
 
         return found;
