@@ -31,6 +31,7 @@ public sealed class DeleteSearchTests(ITestOutputHelper output)
         new("early, a loss, a slow clock") { Early = true, Shape = DeleteShape.Expiry, Losses = 1, FastClock = true, Hours = [0, 3, 4] },
         new("early, a deletion") { Early = true, Hours = [0, 5, 14] },
         new("timed, a slow clock") { Timed = true, Replays = true, FastClock = true, Hours = [0, 2, 6] },
+        new("timed, a slow clock, no replays") { Timed = true, FastClock = true, Hours = [0, 2, 6] },
         new("timed, a partition's deletion") { Timed = true, Shape = DeleteShape.Partition, FastClock = true, Hours = [0, 2, 6] },
         new("timed, an expiry") { Timed = true, Shape = DeleteShape.Expiry, Hours = [0, 1, 7] },
         new("timed, a read repair") { Timed = true, ReadRepairs = 1, Hours = [0, 7] },
@@ -87,7 +88,7 @@ public sealed class DeleteSearchTests(ITestOutputHelper output)
         { Rule.EarlyPostdates, "early, a deletion" },
         { Rule.TimedNeedsTtl, "timed, a read repair" },
         { Rule.TimedNeverChanges, "timed, a read repair" },
-        { Rule.TimedSkews, "timed, a slow clock" },
+        { Rule.TimedSkews, "timed, a slow clock, no replays" },
         { Rule.TimedNeedsConfirmedTime, "timed, a slow clock" },
         { Rule.TimedAppliesProposals, "timed, a proposal" },
     };
