@@ -14,7 +14,7 @@ from cassandra.cluster import Cluster as DriverCluster, EXEC_PROFILE_DEFAULT, Ex
 from cassandra.policies import RoundRobinPolicy, WhiteListRoundRobinPolicy  # noqa: E402
 
 import figures  # noqa: E402
-from coterie_cluster import IS_LONG, Cluster, wait_until  # noqa: E402
+from coterie_cluster import Cluster, wait_until  # noqa: E402
 
 PROFILE_OPTIONS = {"load_balancing_policy", "retry_policy", "consistency_level", "request_timeout", "row_factory"}
 # Longer than the driver's own, which a machine with much else to do exceeds.
@@ -95,7 +95,6 @@ def keyspace(session):
 
 @pytest.hookimpl(tryfirst=True)
 def pytest_collection_modifyitems(items):
-    items[:] = [item for item in items if IS_LONG or not item.get_closest_marker("long")]
     for item in items:
         if "cluster" not in item.fixturenames:
             item.add_marker(pytest.mark.faults)
