@@ -44,7 +44,6 @@ public sealed class LabPageTests : IAsyncLifetime
 
     [Theory]
     [InlineData("Pause", "paused", "Resume")]
-    [InlineData("Cut off", "cut off", "Join")]
     public async Task Losing_the_leader_pauses_leader_based_writes_but_not_leaderless_ones(string take, string taken, string bringBack)
     {
         await using var page = await OpenWritingAsync();
@@ -68,6 +67,12 @@ public sealed class LabPageTests : IAsyncLifetime
     }
 
     [Fact]
+    [Long]
+    public Task Cutting_off_the_leader_pauses_only_leader_based_writes() =>
+        Losing_the_leader_pauses_leader_based_writes_but_not_leaderless_ones("Cut off", "cut off", "Join");
+
+    [Fact]
+    [Long]
     public async Task By_keyboard_the_leader_is_killed_then_the_majority_and_both_come_back()
     {
         await using var page = await OpenWritingAsync();

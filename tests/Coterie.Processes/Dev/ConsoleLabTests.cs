@@ -111,6 +111,7 @@ public sealed class ConsoleLabTests : IAsyncLifetime
     }
 
     [Fact]
+    [Long]
     public async Task The_lab_adopts_a_manually_restarted_node_and_stops_it_with_the_others()
     {
         await using var plain = await ConsoleOfCluster.StartAsync("/lab");

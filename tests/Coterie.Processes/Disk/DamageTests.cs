@@ -85,6 +85,7 @@ public sealed class DamageTests : IDisposable
     }
 
     [Fact]
+    [Long]
     public async Task A_replica_refuses_reads_of_a_corrupt_table_file_and_recovers_once_all_peers_are_up()
     {
         var nodes = NodeConfiguration.Cluster(_directory.Path, 3);

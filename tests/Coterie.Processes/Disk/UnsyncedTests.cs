@@ -18,9 +18,13 @@ public sealed class UnsyncedTests : IDisposable
 
     public void Dispose() => _directory.Dispose();
 
+    [Fact]
+    [Long]
+    public Task A_node_that_never_syncs_loses_nothing_when_killed_and_recovers_from_its_peers_after_a_crash() =>
+        A_killed_process_loses_nothing_and_a_crashed_machine_recovers_from_its_peers("none");
+
     [Theory]
     [InlineData("periodic")]
-    [InlineData("none")]
     public async Task A_killed_process_loses_nothing_and_a_crashed_machine_recovers_from_its_peers(string mode)
     {
         string[] settings = [$"--Storage:Sync={mode}", $"--Storage:BootIdFile={Boot("first")}"];

@@ -46,6 +46,7 @@ public sealed class LabTests
     }
 
     [Theory]
+    [Long]
     [InlineData("carts")]
     [InlineData("events")]
     public async Task Carts_and_events_survive_a_kill_without_lost_or_resurrected_data(string workload)
@@ -102,6 +103,7 @@ public sealed class LabTests
     }
 
     [Fact]
+    [Long]
     public async Task A_node_of_an_existing_cluster_is_restarted_with_its_original_command()
     {
         using var directory = new TemporaryDirectory();

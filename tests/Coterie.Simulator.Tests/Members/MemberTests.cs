@@ -49,7 +49,9 @@ public sealed class MemberTests
     [Fact]
     public void Hints_outlive_the_node_that_keeps_them() => MemberRuns.Hints.MustHold(3, "fault: joined", "fault: asked");
 
+    /// <summary>In the integration tier, <see cref="MemberMistakeTests"/> runs this workload without cancelled leaves.</summary>
     [Fact]
+    [Long]
     public void Rows_that_were_deleted_stay_deleted_while_ranges_move() =>
         MemberRuns.DeletedRows.MustHold(2, "fault: joined", "fault: asked");
 

@@ -38,6 +38,7 @@ public sealed class SickNodeTests
     public void The_other_sicknesses_and_a_dead_node_pass_the_same_checks(SicknessKind kind) => new SickNodeRun { Kind = kind }.MustHold(4);
 
     [Theory]
+    [Long]
     [InlineData(SicknessKind.Dead)]
     [InlineData(SicknessKind.HungSyncs)]
     public void A_dead_or_sick_machine_with_three_nodes_does_no_more_harm_than_a_dead_node(SicknessKind kind) =>

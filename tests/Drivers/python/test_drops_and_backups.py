@@ -1,9 +1,12 @@
 """What was dropped comes back, and what a backup has, under load."""
 
+import pytest
+
 from coterie_cluster import Cluster
 from load import Load
 
 
+@pytest.mark.long
 def test_a_table_comes_back_from_a_drop_and_from_a_backup_and_no_request_fails():
     with Cluster() as cluster, Load([node.address for node in cluster.nodes]) as load:
         backups = cluster.directory / "backups"

@@ -2,6 +2,8 @@
 
 import time
 
+import pytest
+
 from coterie_cluster import IS_LONG, Cluster, wait_until
 from load import Load
 
@@ -26,6 +28,7 @@ def test_each_node_is_killed_in_turn_and_no_request_fails(connect):
                 load.check_everything_acknowledged_is_there(connect(node.address).connect())
 
 
+@pytest.mark.long
 def test_all_nodes_are_killed_at_once_and_every_acknowledged_write_is_there(connect):
     with Cluster() as cluster:
         with Load([node.address for node in cluster.nodes]) as load:
