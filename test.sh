@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Builds Coterie and runs one tier of its tests. docs/HACKING.md says what each holds.
 #   ./test.sh                            every feature at least once; needs only the .NET SDK
-#   ./test.sh --integration [NAME...]    analyzers, linters, stock drivers, browser, packages, stored data, all planted mistakes; installs what it lacks, and first says what
+#   ./test.sh --integration [NAME...]    analyzers, linters, stock drivers, browser, packages, stored data, planted mistakes; installs what it lacks, and first says what
 #   ./test.sh --long [HOURS] [NAME...]   all tests with all their seeds, fresh seeds for HOURS (1 by default), soak tests, and the benchmarks' bounds
 #   ./test.sh --long --again ...         also runs the suites that have passed on these sources, which --long otherwise leaves out
 #   ./test.sh NAME...                    the first two tiers, of the suites whose name contains a NAME

@@ -130,7 +130,9 @@ END
     }
     check "a cluster leaves nothing behind when its process is killed" abort_program
     cp -r "$root/samples/Testing" samples
-    for name in Xunit NUnit MSTest; do
+    frameworks=(Xunit)
+    [[ ${COTERIE_TIER:-} != long ]] || frameworks+=(NUnit MSTest)
+    for name in "${frameworks[@]}"; do
         check "the sample for $name passes with the packed libraries" env NUGET_PACKAGES="$folder/cache" \
             timeout 300 dotnet run --project "samples/$name" -p:CoteriePackages="$root/artifacts/packages" -p:CoterieVersion="$version"
     done

@@ -55,6 +55,7 @@ public sealed class ClusterLifeTests
     }
 
     [Fact]
+    [Long]
     public async Task SIGTERM_stops_all_nodes_and_a_restart_keeps_the_data_and_refuses_conflicting_options()
     {
         using var directory = new TemporaryDirectory();
@@ -175,6 +176,7 @@ public sealed class ClusterLifeTests
     }
 
     [Fact]
+    [Long]
     public async Task Two_data_centres_have_three_nodes_each_and_their_levels_hold()
     {
         await using var cluster = await DevCluster.StartAsync("--dcs", "2");

@@ -62,6 +62,7 @@ public sealed class LabTests
     }
 
     [Fact]
+    [Long]
     public async Task Regions_that_are_cut_apart_take_local_writes_and_catch_up()
     {
         var lab = await CoterieCommand.RunAsync("lab", "regions", "--calm", "1", "--down", "3", "--rate", "20", "--json");
@@ -76,6 +77,7 @@ public sealed class LabTests
     }
 
     [Fact]
+    [Long]
     public async Task Lab_pauses_the_leader_of_an_existing_cluster_and_shows_a_timeline()
     {
         await using var cluster = await DevCluster.StartAsync();
@@ -163,6 +165,7 @@ public sealed class LabTests
     }
 
     [Fact]
+    [Long]
     public async Task Reads_at_ONE_of_a_node_that_is_cut_off_are_stale_and_the_history_of_the_registers_shows_it()
     {
         var lab = await CoterieCommand.RunAsync("lab", "partition", "--rounds", "1", "--calm", "1", "--down", "4", "--rate", "20", "--register-reads", "ONE", "--json");

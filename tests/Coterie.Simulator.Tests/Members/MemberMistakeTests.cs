@@ -55,6 +55,7 @@ public sealed class MemberMistakeTests
         (Hints with { Cluster = Hints.Cluster with { Engine = static engine => new ForgottenHints(engine, losesHints: false) } }).MustBeFound(Hints, 20, Gone, Older);
 
     [Fact]
+    [Long]
     public void A_new_replica_that_is_not_waited_for_by_a_sweep_is_found() =>
         Mistaken(DeletedRows, HorizonMistakes.SlowPairsAreIgnored).MustBeFound(DeletedRows, 5, "brings back", "misses insert");
 

@@ -49,9 +49,7 @@ public sealed class MemberTests
     [Fact]
     public void Hints_outlive_the_node_that_keeps_them() => MemberRuns.Hints.MustHold(3, "fault: joined", "fault: asked");
 
-    /// <summary>In the integration tier, <see cref="MemberMistakeTests"/> runs this workload without cancelled leaves.</summary>
     [Fact]
-    [Long]
     public void Rows_that_were_deleted_stay_deleted_while_ranges_move() =>
         MemberRuns.DeletedRows.MustHold(2, "fault: joined", "fault: asked");
 
@@ -73,6 +71,7 @@ public sealed class MemberTests
         MemberRuns.DividedLeaders.MustHold(3, "fault: joined", "log Divided", "log Seated");
 
     [Fact]
+    [Long]
     public void No_write_fails_or_waits_for_half_a_second_while_groups_are_divided_and_move() =>
         MemberRuns.SteadyLeaders.MustSucceed(2, 500);
 

@@ -19,6 +19,7 @@ public sealed class SerialLevelChangeTests
     private const byte UnknownVerb = byte.MaxValue;
 
     [Fact]
+    [Long]
     public void Both_levels_stay_linearizable_while_a_data_centre_comes_and_goes() => new BothLevelsRun().MustHold(20);
 
     [Fact]

@@ -87,6 +87,7 @@ def test_a_second_data_centre_gets_copies_and_a_node_goes_to_another_rack_and_no
         load.check_everything_acknowledged_is_there(connect(joined[0].address).connect())
 
 
+@pytest.mark.long
 def test_a_node_starts_again_at_another_address_and_no_request_fails(connect):
     with Cluster() as cluster, Load([node.address for node in cluster.nodes]) as load:
         wait_until(lambda: load.requests >= 200, 60, "no load")

@@ -15,6 +15,7 @@ REPLICATION = "{'class': 'SimpleStrategy', 'replication_factor': 3}"
 NEWEST_LEVEL = 11
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("version, level", [("0.11.0", 10)])
 def test_nodes_are_replaced_one_by_one_and_back_and_no_request_fails(connect, version, level):
     released = subprocess.run([str(ROOT / "tests/released.sh"), version], check=True, stdout=subprocess.PIPE, text=True).stdout.strip()
