@@ -188,6 +188,8 @@ public sealed class MessengerTests : IAsyncLifetime
     {
         await _one.AskAsync(_two.Id);
         var connection = _network.Last();
+        var ended = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        _one.Messenger.LinkLost += _ => ended.TrySetResult();
 
         // Time must stand still once the connection is closed, or the next attempt to connect could time out.
         for (var second = 0; second <= 12 && !connection.IsAborted; second++)
@@ -204,14 +206,13 @@ public sealed class MessengerTests : IAsyncLifetime
 
         Assert.Equal(answersOthers, !connection.IsAborted);
 
-        // Requests fail as Lost until the old session has ended.
-        ReplyStatus status;
-        do
+        // A request fails if it is given to the old session while that ends.
+        if (!answersOthers)
         {
-            status = await _one.AskAsync(_two.Id);
+            await ended.Task;
         }
-        while (status == ReplyStatus.Lost);
-        Assert.Equal(ReplyStatus.Ok, status);
+
+        Assert.Equal(ReplyStatus.Ok, await _one.AskAsync(_two.Id));
     }
 
     [Fact]
