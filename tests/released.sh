@@ -25,6 +25,7 @@ commit_of() {
         0.9.0) echo f899c14e ;;
         0.10.0) echo fce7f1ba ;;
         0.11.0) echo 83396e5f ;;
+        0.12.0) echo 33ed712e ;;
         *) echo "$1" ;;
     esac
 }

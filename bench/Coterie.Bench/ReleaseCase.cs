@@ -10,7 +10,7 @@ namespace Coterie.Bench;
 /// </summary>
 internal static class ReleaseCase
 {
-    private const string LastRelease = "0.11.0";
+    private const string LastRelease = "0.12.0";
     private const int Turns = 10;
     private const int RequestsOfTurn = 5_000;
     private const int Rows = 100_000;

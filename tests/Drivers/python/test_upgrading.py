@@ -12,11 +12,11 @@ from load import Load
 
 REPLICATION = "{'class': 'SimpleStrategy', 'replication_factor': 3}"
 
-NEWEST_LEVEL = 11
+NEWEST_LEVEL = 12
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("version, level", [("0.11.0", 10)])
+@pytest.mark.parametrize("version, level", [("0.12.0", 11)])
 def test_nodes_are_replaced_one_by_one_and_back_and_no_request_fails(connect, version, level):
     released = subprocess.run([str(ROOT / "tests/released.sh"), version], check=True, stdout=subprocess.PIPE, text=True).stdout.strip()
     with Cluster(program=released) as cluster:
