@@ -148,11 +148,15 @@ internal sealed class ReplicaFixture : IMetadataView, IReplyChannel, IStorageWri
 
     public void ResetFloors(CreationTime floor) => Current = MetadataTransition.Apply(Current, new ResetFloors(floor)).Metadata;
 
-    public void SetSweep(ExpirySweep sweep)
+    public void Change(Func<ClusterMetadata, ClusterMetadata> change) => Current = change(Current);
+
+    public void SetSweep(ExpirySweep sweep) => SetOptions(options => options with { SweepExpired = sweep });
+
+    public void SetOptions(Func<TableOptions, TableOptions> change)
     {
         var keyspace = Current.Keyspaces["ks"];
         var (name, table) = keyspace.Tables.Single();
-        var altered = new TableSchema("ks", name, table.Id, Table, table.Columns, table.Options with { SweepExpired = sweep });
+        var altered = new TableSchema("ks", name, table.Id, Table, table.Columns, change(table.Options));
         keyspace = keyspace with { Tables = keyspace.Tables.SetItem(name, altered) };
         Current = Current with { Keyspaces = Current.Keyspaces.SetItem("ks", keyspace) };
     }
