@@ -36,6 +36,9 @@ QUESTIONS = (
     "SELECT * FROM stored.grown",
     "SELECT * FROM stored.early",
     "SELECT * FROM stored.again_feed WHERE feed_shard = 0 AND feed_seq > 0",
+    "SELECT * FROM stored.limited",
+    "SELECT * FROM stored.limited_feed WHERE feed_shard = 0 AND feed_seq > 0",
+    "SELECT extensions FROM system_schema.tables WHERE keyspace_name = 'stored' AND table_name = 'limited'",
     "SELECT * FROM agreed.account",
     "SELECT * FROM agreed.log WHERE k = 'a'",
     "SELECT * FROM system_auth.roles",
@@ -83,6 +86,7 @@ SCHEMA = (
     "CREATE TABLE stored.grown (k int PRIMARY KEY, labels set<frozen<label>>)",
     "CREATE TABLE stored.early (k int PRIMARY KEY, v text) WITH default_time_to_live = 315360000 AND sweep_expired = 'early'",
     "CREATE TABLE stored.again (k int PRIMARY KEY, v text) WITH feed = {'shards': 1, 'keep_seconds': 315360000}",
+    "CREATE TABLE stored.limited (k int PRIMARY KEY, v text) WITH max_ttl = 315360000 AND feed = {'shards': 1, 'keep_seconds': 315360000}",
     "CREATE TABLE agreed.account (id text PRIMARY KEY, balance bigint, owner text)",
     "CREATE TABLE agreed.log (k text, n int, v text, PRIMARY KEY (k, n))",
 )
@@ -101,7 +105,7 @@ def fill(session):
     for statement in SCHEMA:
         session.execute(statement)
     for write in (fill_feed, fill_changed_schemas, fill_add_wins, fill_types, fill_composed, fill_collections, fill_rows, fill_indexed, fill_roles,
-                  fill_what_goes, fill_counters, fill_conditional, fill_leader_based):
+                  fill_what_goes, fill_counters, fill_conditional, fill_leader_based, fill_limited):
         write(session, lambda text, *values: session.execute(session.prepare(text), values))
 
 
@@ -243,6 +247,14 @@ def fill_leader_based(session, run):
     for n in range(20):
         run("INSERT INTO agreed.log (k, n, v) VALUES (?, ?, ?)", "a", n, f"entry {n}")
     session.execute("DELETE FROM agreed.log WHERE k = 'a' AND n < 5")
+
+
+def fill_limited(session, run):
+    for k in range(3):
+        run("INSERT INTO stored.limited (k, v) VALUES (?, ?)", k, "lives ten years at most")
+    session.execute("DELETE FROM stored.limited WHERE k = 1")
+    session.execute(SimpleStatement("UPDATE stored.limited SET v = 'changed at LOCAL_SERIAL' WHERE k = 2 IF EXISTS",
+                                    serial_consistency_level=ConsistencyLevel.LOCAL_SERIAL))
 
 
 def fill_late(session):

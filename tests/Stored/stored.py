@@ -27,6 +27,7 @@ from cassandra.cluster import Cluster, EXEC_PROFILE_DEFAULT, ExecutionProfile
 from cassandra.policies import RoundRobinPolicy
 
 import contents
+import items
 
 HERE = pathlib.Path(__file__).resolve().parent
 START_SECONDS = 240
@@ -67,6 +68,10 @@ def first_role(directory):
     return directory / "data" / "first-role"
 
 
+def item_client(directory):
+    return items.Client(ADDRESSES[0], directory / "data" / "access-key")
+
+
 def make(coterie, version):
     with tempfile.TemporaryDirectory(prefix="coterie-stored-") as name:
         directory = pathlib.Path(name)
@@ -75,10 +80,11 @@ def make(coterie, version):
         with running(coterie, directory):
             with connected(directory) as session:
                 contents.fill(session)
+            items.fill(item_client(directory))
             kill(directory, 3)
             with connected(directory) as session:
                 contents.fill_late(session)
-                answers = as_text(contents.answers(session))
+                answers = as_text(contents.answers(session) | items.answers(item_client(directory)))
             kill(directory, 1)
             kill(directory, 2)
         with tarfile.open(HERE / f"{version}.tar.xz", "w:xz") as archive:
@@ -93,11 +99,20 @@ def check(coterie, version):
         directory = pathlib.Path(name)
         with tarfile.open(HERE / f"{version}.tar.xz") as archive:
             archive.extractall(directory)
+        of_items = [question for question in json.loads(expected) if question.startswith(items.PREFIX)]
+        of_rows = [question for question in json.loads(expected) if question not in of_items]
+
+        # Read the stored access key now, because `coterie dev` replaces one that the cluster has lost.
+        client = item_client(directory) if of_items else None
         try:
             with running(coterie, directory), connected(directory) as session:
-                found = as_text(contents.answers(session, json.loads(expected)))
+                found = as_text(contents.answers(session, of_rows) | items.answers(client, of_items))
         except AssertionError as problem:
             return str(problem).splitlines()
+
+        # A node that takes its store for damaged or old is refilled by the others, so the answers would not show that.
+        if set_aside := [path for kind in ("corrupt", "old", "second-cluster") for path in directory.glob(f"data/*/store.{kind}-*")]:
+            return [f"a store was set aside: {path.relative_to(directory)}" for path in set_aside]
     return list(difflib.unified_diff(expected.splitlines(), found.splitlines(), "stored", "found", lineterm=""))
 
 
