@@ -1,5 +1,4 @@
 using Coterie.Host.Backups;
-using Coterie.Model.Formats;
 using Coterie.Model.Metadata;
 using Coterie.Model.Metadata.Access;
 using Coterie.Simulator.Backups;
@@ -119,9 +118,9 @@ public sealed class RestoredTableTests
         var request = FromOne with { Tables = ["g"] };
         Assert.Null(script.Cluster.Nodes[0].Restore(request).Failure);
         script.Must($"ALTER TABLE g.t {Marked}");
-        script.Cluster.Nodes.ToList().ForEach(static node => node.Program = FormatLevel.Newest);
+        script.Cluster.Nodes.ToList().ForEach(static node => node.Program = RestoreMark.TypedSince);
         script.RestartAll();
-        script.Await(() => script.Cluster.Nodes.All(static node => node.Node!.Metadata.FormatLevel == FormatLevel.Newest));
+        script.Await(() => script.Cluster.Nodes.All(static node => node.Node!.Metadata.FormatLevel == RestoreMark.TypedSince));
 
         script.Must("INSERT INTO g.t (k) VALUES (2)");
         Assert.Null(script.Cluster.Nodes[0].Restore(request).Failure);

@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
 using Coterie.Dynamo.Tables;
-using Coterie.Model.Formats;
+using Coterie.Model.Feeds;
 using Coterie.Simulator.Client;
 using Coterie.Simulator.Cluster;
 using Coterie.Simulator.Tests.Items;
@@ -74,7 +74,7 @@ public sealed class FeedRollbackTests
         var cursor = Write(script, 10, 11);
         RollBack(script.Cluster, snapshot, script.Cluster.Nodes);
         Write(script, 20, 21, 22);
-        script.Cluster.Nodes.ToList().ForEach(static node => node.Program = FormatLevel.Newest);
+        script.Cluster.Nodes.ToList().ForEach(static node => node.Program = BreakFeeds.Since);
         script.RestartAll();
         script.Await(() => !script.Cluster.Nodes.Any(static node => node.IsFromSnapshot));
         AssertRefused(script, cursor);
