@@ -148,6 +148,14 @@ internal sealed class ReplicaFixture : IMetadataView, IReplyChannel, IStorageWri
 
     public void ResetFloors(CreationTime floor) => Current = MetadataTransition.Apply(Current, new ResetFloors(floor)).Metadata;
 
+    /// <summary>Whether the write rule refuses rows of this origin, by this replica's horizons or by the given ones.</summary>
+    public bool Refuses(RowOrigin origin, Horizons? horizons = null)
+    {
+        var index = (horizons ?? Horizons).Index;
+        return WriteRule.Decide(origin, Context.Tables.StatusOf(Table), index.BoundsOf(Table, new Token(5)), index.Now)
+            != WriteVerdict.Allowed;
+    }
+
     public void Change(Func<ClusterMetadata, ClusterMetadata> change) => Current = change(Current);
 
     public void SetSweep(ExpirySweep sweep) => SetOptions(options => options with { SweepExpired = sweep });

@@ -50,6 +50,6 @@ internal sealed class DataLossState(NodeId self, HorizonStore store)
     }
 
     private long LastIncarnation() => store.States.Values.Where(state => state.IndexOf(self) >= 0)
-        .Select(state => state.Deletes.Cuts.Incarnations()[state.IndexOf(self)])
+        .Select(state => state.IncarnationOf(self))
         .Append(_loss.Incarnation).Max();
 }

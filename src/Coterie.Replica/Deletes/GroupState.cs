@@ -53,6 +53,9 @@ public sealed record GroupState(ImmutableArray<NodeId> Nodes, GroupDeletes Delet
 
     public int IndexOf(NodeId node) => Nodes.IndexOf(node);
 
+    /// <summary>The incarnation of one of the group's replicas.</summary>
+    public long IncarnationOf(NodeId node) => Deletes.Cuts.Incarnations()[IndexOf(node)];
+
     /// <summary>The peers that this node must still exchange with before it may serve reads. Empty if it has no lost writes to recover.</summary>
     public ImmutableArray<NodeId> Missing(ReplicaGroup group, NodeId self) => Deletes.IsIncomplete ? group.Missing(self, Exchanged) : [];
 

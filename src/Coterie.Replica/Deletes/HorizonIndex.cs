@@ -42,7 +42,7 @@ public sealed class HorizonIndex
     internal long Now => _time.GetUtcNow().ToUnixTimeMilliseconds();
 
     /// <summary>Returns false if this node is not a replica of the partition, or is not yet ready to accept its data.</summary>
-    public bool Keeps(StorageId table, Token token) => Of(table, token) is not { } entry || (entry.IsMember && entry.IsOpen);
+    public bool Keeps(StorageId table, Token token) => Holds(Of(table, token));
 
     /// <summary>Whether the partition is moving to other replicas.</summary>
     public bool IsMoving(StorageId table, Token token) => Of(table, token)?.Group.IsMoving == true;
@@ -71,37 +71,6 @@ public sealed class HorizonIndex
 
         return least;
     }
-
-    /// <summary>
-    /// Whether the mutation is too old to be applied, by the table's floor or by this node's clock. After a reset, one from the future is
-    /// refused too: the floor that kept it from outliving its tombstone is gone.
-    /// </summary>
-    public bool RefusesMutation(StorageId table, Token token, CreationTime created) =>
-        Of(table) is { } deletes
-        && (created.CompareTo(deletes.Floor) < 0
-            || deletes.Rules.IsTooOld(created, Now)
-            || deletes.IsBehindHorizon(token, created)
-            || (deletes.Reset.Epoch != Epoch.Zero && deletes.Rules.IsFromFuture(created, Now)));
-
-    /// <summary>Whether this replica must become complete before it can tell if the mutation is too old.</summary>
-    public bool DefersMutation(StorageId table, Token token, CreationTime created) =>
-        Of(table) is { Rules.HasEarlyCuts: true } deletes
-        && deletes.Of(token) is { } entry
-        && deletes.Rules.MustWait(created, entry.State.Deletes, Now);
-
-    /// <inheritdoc cref="DeletionRules.HasExpired"/>
-    public bool HasExpired(StorageId table, CreationTime created) => Of(table)?.Rules.HasExpired(created, Now) == true;
-
-    /// <summary>Whether the mutation is refused or deferred, for callers that answer both alike.</summary>
-    public bool MayBeTooOld(StorageId table, Token token, CreationTime created) =>
-        DefersMutation(table, token, created) || RefusesMutation(table, token, created);
-
-    /// <summary>Whether the mutation may have live cells, and a tombstone that shadows them may be gone from this replica.</summary>
-    public bool MayResurrect(StorageId table, Token token, CreationTime created) =>
-        Of(table) is { } deletes
-        && !deletes.Rules.HasExpired(created, Now)
-        && (created.CompareTo(deletes.Floor) < 0 || deletes.IsBehindHorizon(token, created))
-        && (created.CompareTo(deletes.Reset.Floor) < 0 || deletes.Rules.MayBeSwept(created, HorizonOf(table, token)));
 
     /// <summary>
     /// The time before which this replica has every mutation that any replica of the partition has. Those mutations were refused from the
@@ -134,15 +103,6 @@ public sealed class HorizonIndex
     /// <summary>Whether the floors were reset after that epoch, which voids its horizons and the rows read under them.</summary>
     public bool WasResetSince(Epoch epoch) => epoch < _metadata.Current.FloorReset.Epoch;
 
-    /// <summary>Whether to refuse a read repair read under this horizon. True if this node has swept past the horizon, or is recovering lost writes.</summary>
-    public bool RefusesReadRepair(StorageId table, Token token, CreationTime horizon) =>
-        Of(table, token)?.State.Deletes.RefusesReadRepair(horizon) ?? false;
-
-    /// <summary>Whether to refuse a row from an exchange: its horizon or its incarnation of this node is outdated, or the range is not held here.</summary>
-    public bool RefusesRepair(StorageId table, Token token, CreationTime horizon, long incarnation) =>
-        Of(table, token) is { } entry
-        && (!entry.IsMember || !entry.IsOpen || entry.State.Deletes.RefusesRepair(horizon) || entry.State.Deletes.Cuts.Incarnations()[entry.State.IndexOf(_self)] != incarnation);
-
     /// <summary>Whether this node may serve reads of the partition: it must be a replica, with no lost writes left to recover.</summary>
     public ReplyStatus AnswersReads(StorageId table, Token token) => Of(table, token) is { } entry ? AnswersReads(entry) : ReplyStatus.Ok;
 
@@ -161,7 +121,8 @@ public sealed class HorizonIndex
     }
 
     /// <summary>This node's incarnation for the token: it changes with each loss of writes and never repeats. 0 if none.</summary>
-    public long IncarnationOf(StorageId table, Token token) => Of(table, token) is { IsMember: true, State: var state } ? state.Deletes.Cuts.Incarnations()[state.IndexOf(_self)] : 0;
+    public long IncarnationOf(StorageId table, Token token) =>
+        Of(table, token) is { IsMember: true } entry ? entry.State.IncarnationOf(_self) : 0;
 
     public GroupState? StateOf(StorageId table, ReplicaGroup group) => Find(table, group.Name)?.State;
 
@@ -188,6 +149,16 @@ public sealed class HorizonIndex
             return new HorizonLag(entry.Table, entry.State.Deletes.Horizon, entry.State.Nodes[left], entry.State.Nodes[right]);
         }),
     ];
+
+    /// <summary>Looks up all that limits a write to the token.</summary>
+    internal WriteBounds BoundsOf(StorageId table, Token token)
+    {
+        var snapshot = CurrentSnapshot();
+        var deletes = snapshot.Tables.GetValueOrDefault(table.Value);
+        var entry = deletes?.Of(token);
+        var (leastPlaced, reset) = (snapshot.Metadata.Ring.LeastPlaced, snapshot.Metadata.FloorReset);
+        return new WriteBounds(_self, leastPlaced, reset, deletes?.Rules, deletes?.Floor ?? default, entry?.State, Holds(entry));
+    }
 
     /// <summary>Returns a copy of all group entries, for callers that iterate without the lock.</summary>
     internal List<GroupEntry> All()
@@ -257,7 +228,9 @@ public sealed class HorizonIndex
 
     private GroupEntry? Find(StorageId table, UInt128 name) => Of(table)?.Entries.FirstOrDefault(entry => entry.Group.Name == name);
 
-    private TableDeletes? Of(StorageId table)
+    private TableDeletes? Of(StorageId table) => CurrentSnapshot().Tables.GetValueOrDefault(table.Value);
+
+    private Snapshot CurrentSnapshot()
     {
         var snapshot = _snapshot;
         if (!ReferenceEquals(snapshot.Metadata, _metadata.Current))
@@ -268,7 +241,7 @@ public sealed class HorizonIndex
             }
         }
 
-        return snapshot.Tables.GetValueOrDefault(table.Value);
+        return snapshot;
     }
 
     /// <summary>Returns the snapshot for the current metadata. The caller must hold the lock.</summary>
@@ -360,6 +333,8 @@ public sealed class HorizonIndex
         var known = groups.SelectMany(static group => group.Tenure.Before.Select(static past => past.Name).Append(group.Name)).Select(name => HorizonStore.KeyOf(table, name));
         return _store.States.Keys.Where(key => HorizonStore.TableOf(key) == table).Except(known, StringComparer.Ordinal).Any();
     }
+
+    private static bool Holds(GroupEntry? entry) => entry is null or { IsMember: true, IsOpen: true };
 
     private static ReplyStatus AnswersReads(GroupEntry entry) =>
         !entry.IsMember ? ReplyStatus.Moved : entry.State.Deletes.IsIncomplete ? ReplyStatus.Failed : ReplyStatus.Ok;

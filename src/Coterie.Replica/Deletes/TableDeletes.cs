@@ -95,9 +95,5 @@ internal sealed class TableDeletes
         return index < _groups.Length ? _groups[index] : null;
     }
 
-    /// <inheritdoc cref="DeletionRules.IsBehindHorizon"/>
-    public bool IsBehindHorizon(Token token, CreationTime created) =>
-        Rules.SweepsBeforeGrace && Of(token) is { } entry && Rules.IsBehindHorizon(created, entry.State.Deletes);
-
     public void RaiseFloor(CreationTime floor) => Atomic.Raise(ref _floor, floor.Milliseconds);
 }

@@ -7,6 +7,7 @@ using Coterie.Model.Rows;
 using Coterie.Model.Time;
 using Coterie.Model.Wire;
 using Coterie.Replica.Deletes;
+using Coterie.Replica.Mutations;
 using Coterie.Storage;
 using Coterie.Storage.Writer;
 using Microsoft.Extensions.Logging;
@@ -32,9 +33,10 @@ public sealed class CopiedRowsHandler(
         try
         {
             var reader = new ByteReader(request.Body);
-            RowSource source = request.Verb == Verb.RestoreRows
-                ? new FromBackup(new CreationTime(reader.ReadInt64()), request.Epoch)
-                : new FromReplica(request.From, new CreationTime(reader.ReadInt64()), reader.ReadInt64(), request.Epoch);
+            var time = new CreationTime(reader.ReadInt64());
+            var origin = request.Verb == Verb.RestoreRows
+                ? RowOrigin.Write(time, request.Epoch)
+                : RowOrigin.Exchange(time, request.Epoch, incarnation: reader.ReadInt64());
             var table = new StorageId(reader.ReadUInt32());
             if (!tables.Keeps(table))
             {
@@ -42,7 +44,7 @@ public sealed class CopiedRowsHandler(
                 return;
             }
 
-            write = Validated(request, table, source, ref reader);
+            write = Validated(request, table, origin, ref reader);
         }
         catch (MalformedDataException exception)
         {
@@ -59,7 +61,7 @@ public sealed class CopiedRowsHandler(
     }
 
     /// <exception cref="MalformedDataException">An entry is invalid.</exception>
-    private CopiedRowsWrite Validated(in Request request, StorageId table, RowSource source, ref ByteReader reader)
+    private CopiedRowsWrite Validated(in Request request, StorageId table, in RowOrigin origin, ref ByteReader reader)
     {
         var partitionKey = new PooledBuffer();
         var entries = reader.Position;
@@ -83,36 +85,31 @@ public sealed class CopiedRowsHandler(
         partitionKey.Release();
         var body = new PooledBuffer();
         body.Write(request.Body[entries..]);
-        return new CopiedRowsWrite(this, table, source, body, count, oldest, request.Reply);
+        return new CopiedRowsWrite(this, table, origin, request.From, body, count, oldest, request.Reply);
     }
 
-    /// <summary>
-    /// Whether the entries must be refused, because their source is out of date for any of them. Rows from a backup are
-    /// refused whenever a mutation would be.
-    /// </summary>
-    private bool Refuses(StorageId table, RowSource source, ReadOnlySpan<byte> entries)
+    /// <summary>Whether any of the entries must not be written.</summary>
+    private bool Refuses(StorageId table, in RowOrigin origin, ReadOnlySpan<byte> entries)
     {
-        var isRefused = source is FromBackup
-            ? !tables.Contains(table) || source.Epoch < tables.LeastPlaced
-            : horizons.WasResetSince(source.Epoch);
+        var (status, now) = (tables.StatusOf(table), horizons.Now);
         var reader = new ByteReader(entries);
-        while (!isRefused && EntryList.TryRead(ref reader, out var key, out _))
+        while (EntryList.TryRead(ref reader, out var key, out _))
         {
-            var token = DataKey.TokenOf(key);
-            isRefused = source is FromReplica replica
-                ? horizons.RefusesRepair(table, token, replica.Horizon, replica.Incarnation)
-                : !horizons.Keeps(table, token) || horizons.MayBeTooOld(table, token, ((FromBackup)source).Created);
+            if (WriteRule.Decide(origin, status, horizons.BoundsOf(table, DataKey.TokenOf(key)), now) != WriteVerdict.Allowed)
+            {
+                return true;
+            }
         }
 
-        return isRefused;
+        return false;
     }
 
     /// <summary>Whether the entries are a page of a copy that another peer is already making.</summary>
-    private bool IsSecondCopy(StorageId table, RowSource source, ReadOnlySpan<byte> entries)
+    private bool IsSecondCopy(StorageId table, NodeId sender, ReadOnlySpan<byte> entries)
     {
         var reader = new ByteReader(entries);
-        return source is FromReplica replica && entries.Length >= CopyLeases.PageBytesMin
-            && EntryList.TryRead(ref reader, out var key, out _) && !_leases.TryTake(table, DataKey.TokenOf(key), replica.Sender);
+        return entries.Length >= CopyLeases.PageBytesMin
+            && EntryList.TryRead(ref reader, out var key, out _) && !_leases.TryTake(table, DataKey.TokenOf(key), sender);
     }
 
     /// <summary>
@@ -121,18 +118,9 @@ public sealed class CopiedRowsHandler(
     /// </summary>
     private RowsStored AnswerFor(StorageId table) => new(tables.IndexesOf(table) is null ? WantedBytes() : 0);
 
-    private abstract record RowSource(Epoch Epoch);
-
-    /// <param name="Horizon">The horizon under which the rows were read.</param>
-    /// <param name="Incarnation">This node's incarnation, as known to the exchange.</param>
-    private sealed record FromReplica(NodeId Sender, CreationTime Horizon, long Incarnation, Epoch Epoch) : RowSource(Epoch);
-
-    /// <param name="Created">When the request was made.</param>
-    private sealed record FromBackup(CreationTime Created, Epoch Epoch) : RowSource(Epoch);
-
     private sealed class CopiedRowsWrite(
-        CopiedRowsHandler owner, StorageId table, RowSource source, PooledBuffer entries, int count, long oldest, ReplyTo reply)
-        : IPendingWrite
+        CopiedRowsHandler owner, StorageId table, RowOrigin origin, NodeId sender, PooledBuffer entries, int count, long oldest,
+        ReplyTo reply) : IPendingWrite
     {
         private bool _isRefused;
 
@@ -140,8 +128,8 @@ public sealed class CopiedRowsHandler(
 
         public void AppendTo(StorageBatch batch)
         {
-            // Check on the writer loop. If a sweep began while this write was queued, the write must precede the sweep or be refused.
-            _isRefused = owner.Refuses(table, source, entries.Span) || owner.IsSecondCopy(table, source, entries.Span);
+            _isRefused = owner.Refuses(table, origin, entries.Span)
+                || (origin.Kind == OriginKind.Exchange && owner.IsSecondCopy(table, sender, entries.Span));
             if (_isRefused)
             {
                 return;
@@ -174,7 +162,7 @@ public sealed class CopiedRowsHandler(
             {
                 owner._counters.RepairsRefused.Increment();
             }
-            else if (result == WriteResult.Durable && source is FromReplica)
+            else if (result == WriteResult.Durable && origin.Kind == OriginKind.Exchange)
             {
                 owner._counters.RowsRepaired.Add(count);
             }

@@ -18,9 +18,6 @@ namespace Coterie.Replica.Mutations;
 /// </summary>
 public sealed class MutationHandler : IRequestHandler
 {
-    /// <summary>Stands in for the epoch of a replayed mutation.</summary>
-    private static readonly Epoch Replayed = new(long.MaxValue);
-
     private readonly IStorageWriter _writer;
     private readonly LiveTables _tables;
     private readonly HorizonIndex _horizons;
@@ -57,9 +54,9 @@ public sealed class MutationHandler : IRequestHandler
         }
         else
         {
-            CreationTime? repairedFrom = request.Verb == Verb.ReadRepair ? ReadReply.HorizonOf(request.Body) : null;
             var mutation = new MutationReader(body);
-            if (Refusal(mutation, repairedFrom, PlacedBy(request)) is { } refusal)
+            var origin = OriginOf(request, mutation.Created);
+            if (Refusal(mutation, origin) is { } refusal)
             {
                 request.Reply.Send(refusal, StaleWrite.Body(refusal == ReplyStatus.Stale && _horizons.IsFloorAhead(mutation.Table)));
             }
@@ -71,57 +68,33 @@ public sealed class MutationHandler : IRequestHandler
                 }
 
                 _outliers.Requests.Observe(mutation.Table, mutation.Token, mutation.PartitionKey);
-                Enqueue(body, request.Reply, repairedFrom, request.Verb == Verb.MutateStamped ? _stamps : null, PlacedBy(request));
+                Enqueue(body, request.Reply, origin, request.Verb == Verb.MutateStamped ? _stamps : null);
             }
         }
     }
 
     /// <summary>Returns the status with which to refuse a mutation, and counts the refusal; null if it may be applied.</summary>
-    /// <param name="repairedFrom">The horizon of a read repair's source; null for any other mutation.</param>
-    /// <param name="placed">The epoch by which the coordinator chose the replicas.</param>
-    internal ReplyStatus? Refusal(in MutationReader mutation, CreationTime? repairedFrom, Epoch placed)
+    internal ReplyStatus? Refusal(in MutationReader mutation, in RowOrigin origin)
     {
-        // Accept a replayed write for a dropped table that can still be restored, since the write may have been acknowledged before the drop.
-        if (!(placed == Replayed ? _tables.Keeps(mutation.Table) : _tables.Contains(mutation.Table)))
+        var table = _tables.StatusOf(mutation.Table);
+        var verdict = WriteRule.Decide(origin, table, _horizons.BoundsOf(mutation.Table, mutation.Token), _horizons.Now);
+        if (verdict == WriteVerdict.Allowed)
         {
-            _counters.Stale.Increment();
-            return ReplyStatus.Stale;
-        }
-
-        if (placed < _tables.LeastPlaced || !_horizons.Keeps(mutation.Table, mutation.Token))
-        {
-            _counters.Stale.Increment();
-            return ReplyStatus.Moved;
-        }
-
-        if (repairedFrom is { } horizon)
-        {
-            // The age of a read repair's rows is unknown, so check the horizon under which they were read.
-            if (_horizons.RefusesReadRepair(mutation.Table, mutation.Token, horizon))
-            {
-                _counters.RepairsRefused.Increment();
-                return ReplyStatus.Stale;
-            }
-        }
-        else if (placed == Replayed && _horizons.HasExpired(mutation.Table, mutation.Created))
-        {
-            // It can bring nothing back, and a part of a logged batch must still get its record in the table's feed.
             return null;
         }
-        else if (_horizons.DefersMutation(mutation.Table, mutation.Token, mutation.Created))
-        {
-            // The sender keeps its hint or logged batch, and tries again.
-            _counters.Overloaded.Increment();
-            return placed == Replayed ? ReplyStatus.Incomplete : ReplyStatus.Overloaded;
-        }
-        else if (_horizons.RefusesMutation(mutation.Table, mutation.Token, mutation.Created))
-        {
-            // The mutation is too old ever to be applied, so a hint for it is discarded.
-            _counters.MutationsTooOld.Increment();
-            return ReplyStatus.Stale;
-        }
 
-        return null;
+        // A hint is discarded if it is stale. If it is deferred, its sender keeps it and tries again.
+        var (counter, status) = verdict switch
+        {
+            WriteVerdict.NoTable => (_counters.Stale, ReplyStatus.Stale),
+            WriteVerdict.Moved => (_counters.Stale, ReplyStatus.Moved),
+            WriteVerdict.Deferred when origin.Kind == OriginKind.Replay => (_counters.Overloaded, ReplyStatus.Incomplete),
+            WriteVerdict.Deferred => (_counters.Overloaded, ReplyStatus.Overloaded),
+            WriteVerdict.OutdatedRepair => (_counters.RepairsRefused, ReplyStatus.Stale),
+            _ => (_counters.MutationsTooOld, ReplyStatus.Stale),
+        };
+        counter.Increment();
+        return status;
     }
 
     /// <param name="refusal">The refusal decided on the writer loop; null if the mutation was added to the batch.</param>
@@ -145,8 +118,12 @@ public sealed class MutationHandler : IRequestHandler
         }
     }
 
-    /// <summary>The epoch by which the request was routed. A hint is for this replica only, so its routing is not checked.</summary>
-    private static Epoch PlacedBy(in Request request) => request.Verb == Verb.Replay ? Replayed : request.Epoch;
+    private static RowOrigin OriginOf(in Request request, CreationTime created) => request.Verb switch
+    {
+        Verb.Replay => RowOrigin.Replay(created),
+        Verb.ReadRepair => RowOrigin.ReadRepair(ReadReply.HorizonOf(request.Body), request.Epoch),
+        _ => RowOrigin.Write(created, request.Epoch),
+    };
 
     private static void Acknowledge(ReplyTo reply, WriteTimestamp? newerStamp)
     {
@@ -159,10 +136,10 @@ public sealed class MutationHandler : IRequestHandler
         reply.Send(ReplyStatus.Ok, newerStamp is null ? [] : body);
     }
 
-    private void Enqueue(ReadOnlySpan<byte> body, ReplyTo reply, CreationTime? repairedFrom, ClockStamps? stamps, Epoch placed)
+    private void Enqueue(ReadOnlySpan<byte> body, ReplyTo reply, in RowOrigin origin, ClockStamps? stamps)
     {
         var pending = _pool.Rent();
-        pending.Begin(body, reply, repairedFrom, stamps, placed);
+        pending.Begin(body, reply, origin, stamps);
         if (!_writer.TryEnqueue(pending))
         {
             pending.Cancel();

@@ -12,22 +12,19 @@ internal sealed class PendingMutation(MutationHandler owner) : IPendingWrite
 {
     private readonly PooledBuffer _body = new();
     private ReplyTo _reply;
-    private CreationTime? _repairedFrom;
+    private RowOrigin _origin;
     private ReplyStatus? _refusal;
     private ClockStamps? _stamps;
     private WriteTimestamp? _newerStamp;
     private PendingCeiling _stampCeiling;
-    private Epoch _placed;
 
     public int Bytes => _body.Length;
 
-    /// <param name="repairedFrom">For a read repair, whose rows carry their own creation times, the horizon of its source.</param>
     /// <param name="stamps">The timestamp tracker, if a node's clock timestamped the mutation; otherwise null.</param>
-    public void Begin(ReadOnlySpan<byte> body, ReplyTo reply, CreationTime? repairedFrom, ClockStamps? stamps, Epoch placed)
+    public void Begin(ReadOnlySpan<byte> body, ReplyTo reply, in RowOrigin origin, ClockStamps? stamps)
     {
-        _placed = placed;
         _stamps = stamps;
-        _repairedFrom = repairedFrom;
+        _origin = origin;
         _body.Write(body);
         _reply = reply;
     }
@@ -39,12 +36,11 @@ internal sealed class PendingMutation(MutationHandler owner) : IPendingWrite
     {
         var mutation = new MutationReader(_body.Span);
 
-        // Check again on the writer loop. While the mutation was queued, a floor may have risen, or a sweep or an exchange for a range move
-        // may have begun. The mutation must either be written before such an event or be refused.
-        _refusal = owner.Refusal(mutation, _repairedFrom, _placed);
+        // Check again, because the answer may have changed while the mutation was queued.
+        _refusal = owner.Refusal(mutation, _origin);
         if (_refusal is null)
         {
-            MutationBatch.Add(batch, mutation, owner.KeyBuffer, isRepair: _repairedFrom is not null);
+            MutationBatch.Add(batch, mutation, owner.KeyBuffer, isRepair: _origin.Kind == OriginKind.ReadRepair);
             _newerStamp = _stamps?.Take(_body.Span, batch, out _stampCeiling);
         }
     }
@@ -66,7 +62,6 @@ internal sealed class PendingMutation(MutationHandler owner) : IPendingWrite
     {
         _body.Clear();
         _reply = default;
-        _repairedFrom = null;
         _refusal = null;
         _stamps = null;
         _stampCeiling = default;

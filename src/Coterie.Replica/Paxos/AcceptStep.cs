@@ -51,19 +51,19 @@ internal sealed class AcceptStep(PaxosHandler owner, byte[] key, PartitionAccept
 
     protected override (PartitionOrders State, bool IsGranted) Transition(PartitionOrders state, StorageBatch batch)
     {
-        // Refuse if the placement changed since the request arrived: new replicas may already have collected the accepted proposals. Also
-        // refuse a fast ballot while the range moves: without promises, the new replicas could not find the proposal.
-        if (placed < Owner.Parts.Tables.LeastPlaced || (FastBallots.IsFast(accept.Ballot) && IsMoving))
+        var mutation = new MutationReader(accept.Proposal.Mutation.Span);
+        var verdict = Owner.Judge(mutation, accept.IsNew ? RowOrigin.Write(mutation.Created, placed) : RowOrigin.RepeatedProposal(placed));
+
+        // Refuse if the table or the placement changed since the request arrived: new replicas may already have collected the accepted
+        // proposals. Also refuse a fast ballot while the range moves: without promises, the new replicas could not find the proposal.
+        if (verdict is WriteVerdict.NoTable or WriteVerdict.Moved || (FastBallots.IsFast(accept.Ballot) && IsMoving))
         {
             return (state, false);
         }
 
-        // A proposal that may have been chosen, or that writes nothing, is accepted at any age. Otherwise the partition would be stuck.
-        var mutation = new MutationReader(accept.Proposal.Mutation.Span);
-        IsTooOld = accept.IsNew && Owner.Parts.Horizons.MayBeTooOld(mutation.Table, mutation.Token, mutation.Created)
-            && mutation.MoveNext();
-        if (IsTooOld)
+        if (verdict != WriteVerdict.Allowed && !IsEmpty(accept.Proposal))
         {
+            Verdict = verdict;
             return (state, false);
         }
 

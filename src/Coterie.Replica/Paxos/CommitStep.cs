@@ -1,5 +1,6 @@
 using Coterie.Cluster.Consensus.Partitions;
 using Coterie.Cluster.Transport;
+using Coterie.Replica.Mutations;
 using Coterie.Replica.Paxos.State;
 using Coterie.Storage;
 
@@ -30,7 +31,15 @@ internal sealed class CommitStep(PaxosHandler owner, byte[] key, Guid id, Propos
             return (state, state.HasCommitted(id));
         }
 
-        IsTooOld = !Owner.AddRows(batch, proposal, wasAccepted: own is not null);
+        var verdict = Owner.AddRows(batch, proposal, wasAccepted: own is not null);
+        if (verdict is WriteVerdict.NoTable or WriteVerdict.Moved)
+        {
+            Verdict = verdict;
+            return (state, false);
+        }
+
+        // A commit whose rows are too old is recorded, but not acknowledged.
+        Verdict = verdict == WriteVerdict.Allowed || IsEmpty(proposal) ? WriteVerdict.Allowed : verdict;
         var committed = given is { IsShared: true } ? proposal with { IsShared = true } : proposal;
         return (_isRemembered ? state.Commit(committed, isAcceptedByAll: given is null) : state, true);
 

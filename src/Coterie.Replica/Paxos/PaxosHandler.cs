@@ -4,7 +4,6 @@ using Coterie.Model.Consistency;
 using Coterie.Model.Keys;
 using Coterie.Model.Mutations;
 using Coterie.Model.Reads;
-using Coterie.Replica.Deletes;
 using Coterie.Replica.Mutations;
 using Coterie.Replica.Paxos.State;
 using Coterie.Storage;
@@ -64,23 +63,21 @@ public sealed class PaxosHandler : IRequestHandler
     /// <summary>Whether this replica has lost the partition's Paxos state and must fetch it from the other replicas.</summary>
     internal bool MustRecall(Partition partition) => partition.IsUnknown && Parts.Memory.IsLost;
 
-    /// <summary>Adds a proposal's mutation to the batch, unless later tombstones may have been purged. Runs on the writer loop.</summary>
-    /// <param name="wasAccepted">True if this replica accepted the proposal. Its age is then ignored, even if the cluster was off for a long time, because no
-    /// later tombstone is purged while a proposal is pending (<see cref="ExchangeLedger.OldestPendingProposal"/>).</param>
-    /// <returns>False if rows were left out. The write must not be acknowledged then.</returns>
-    internal bool AddRows(StorageBatch batch, Proposal proposal, bool wasAccepted)
+    /// <summary>Asks <see cref="WriteRule"/> about a proposal's mutation.</summary>
+    internal WriteVerdict Judge(in MutationReader mutation, in RowOrigin origin) => WriteRule.Decide(
+        origin, Parts.Tables.StatusOf(mutation.Table), Parts.Horizons.BoundsOf(mutation.Table, mutation.Token), Parts.Horizons.Now);
+
+    /// <summary>Adds a decided proposal's mutation to the batch, if that is allowed. Runs on the writer loop.</summary>
+    internal WriteVerdict AddRows(StorageBatch batch, Proposal proposal, bool wasAccepted)
     {
         var mutation = new MutationReader(proposal.Mutation.Span);
-        var isRefused = wasAccepted
-            ? Parts.Horizons.MayResurrect(mutation.Table, mutation.Token, mutation.Created)
-            : Parts.Horizons.MayBeTooOld(mutation.Table, mutation.Token, mutation.Created);
-        if (isRefused)
+        var verdict = Judge(mutation, RowOrigin.Commit(mutation.Created, wasAccepted));
+        if (verdict == WriteVerdict.Allowed)
         {
-            return !mutation.MoveNext();
+            MutationBatch.Add(batch, mutation, States.KeyBuffer);
         }
 
-        MutationBatch.Add(batch, mutation, States.KeyBuffer);
-        return true;
+        return verdict;
     }
 
     /// <summary>Recovers the partition's Paxos state from all other replicas, then resumes the step.</summary>

@@ -2,6 +2,8 @@ using Coterie.Cluster.Consensus.Partitions;
 using Coterie.Cluster.Transport;
 using Coterie.Model.Keys;
 using Coterie.Model.Messages;
+using Coterie.Model.Mutations;
+using Coterie.Replica.Mutations;
 using Coterie.Replica.Paxos.State;
 using Coterie.Storage;
 using Coterie.Storage.Writer;
@@ -35,8 +37,8 @@ internal abstract class PaxosStep(PaxosHandler owner, byte[] key, ReplyTo reply)
 
     protected bool IsGranted { get; private set; }
 
-    /// <summary>Set by <see cref="Transition"/> if the proposal's rows are too old to be written.</summary>
-    protected bool IsTooOld { get; set; }
+    /// <summary>Set by <see cref="Transition"/> if the step must answer that the proposal's rows cannot be written.</summary>
+    protected WriteVerdict Verdict { get; set; }
 
     /// <summary>The partition's Paxos state after this step.</summary>
     protected PartitionOrders State { get; private set; } = PartitionOrders.Initial;
@@ -80,7 +82,11 @@ internal abstract class PaxosStep(PaxosHandler owner, byte[] key, ReplyTo reply)
             owner.States.CompleteWrite(Partition, State, isDurable: result == WriteResult.Durable);
         }
 
-        if (result == WriteResult.Durable && IsTooOld)
+        if (result == WriteResult.Durable && Verdict is WriteVerdict.NoTable or WriteVerdict.Moved)
+        {
+            End(Verdict == WriteVerdict.Moved ? ReplyStatus.Moved : ReplyStatus.Stale, []);
+        }
+        else if (result == WriteResult.Durable && Verdict != WriteVerdict.Allowed)
         {
             owner.Parts.Counters.MutationsTooOld.Increment();
             var table = DataKey.TableOf(key.AsSpan(PartitionStates.PrefixBytes));
@@ -115,6 +121,9 @@ internal abstract class PaxosStep(PaxosHandler owner, byte[] key, ReplyTo reply)
 
     /// <summary>Called if this replica lost its store and could not recover the partition's Paxos state from all others.</summary>
     public virtual void NotRecalled() => End(ReplyStatus.Failed, []);
+
+    /// <summary>Whether a proposal writes nothing. Its age then does not matter, so it can always displace one that is stuck.</summary>
+    protected static bool IsEmpty(Proposal proposal) => !new MutationReader(proposal.Mutation.Span).MoveNext();
 
     /// <summary>Runs the step. Returns false if it needs the disk but may use only cached data.</summary>
     protected virtual bool TryRun(bool cachedOnly)

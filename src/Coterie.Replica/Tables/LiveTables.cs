@@ -45,6 +45,11 @@ public sealed class LiveTables(IMetadataView metadata)
     /// </summary>
     public bool IsNotYetKnown(StorageId table) => table.Value >= metadata.Current.NextStorageId;
 
+    internal TableStatus StatusOf(StorageId table) =>
+        !Current().Tables.TryGetValue(table.Value, out var known) ? TableStatus.Gone
+        : known.IsInUse ? TableStatus.InUse
+        : TableStatus.Dropped;
+
     /// <summary>The table's stored indexes; null if it has none.</summary>
     internal TableIndexes? IndexesOf(StorageId table) => Current().Indexes.GetValueOrDefault(table.Value);
 

@@ -3,6 +3,7 @@ using Coterie.Model.Deletes;
 using Coterie.Model.Ids;
 using Coterie.Model.Time;
 using Coterie.Replica.Deletes;
+using Coterie.Replica.Mutations;
 using static Coterie.Replica.Tests.ReplicaFixture;
 using static Coterie.Replica.Tests.TestData;
 
@@ -39,7 +40,7 @@ public sealed class FutureFloorTests
         _replica.ResetFloors(Now);
         Assert.Equal((ReplyStatus.Ok, 0), (Write(Now), Index.FloorsAhead));
         Assert.Equal((ReplyStatus.Stale, ReplyStatus.Stale), (Write(Past), Write(Future)));
-        Assert.True(Index.MayResurrect(Table, new Token(5), Past));
+        Assert.True(_replica.Refuses(RowOrigin.Commit(Past, wasAccepted: true)));
         Assert.Equal(GroupDeletes.Of(3), _replica.Restarted().Index.StateOf(Table, _replica.Group)!.Deletes);
     }
 

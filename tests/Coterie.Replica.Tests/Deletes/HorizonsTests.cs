@@ -8,6 +8,7 @@ using Coterie.Model.Schema;
 using Coterie.Model.Time;
 using Coterie.Model.Wire;
 using Coterie.Replica.Deletes;
+using Coterie.Replica.Mutations;
 using Coterie.Storage.Writer;
 using static Coterie.Replica.Tests.ReplicaFixture;
 using static Coterie.Replica.Tests.TestData;
@@ -59,9 +60,9 @@ public sealed class HorizonsTests
 
         Assert.Equal(Cut, again.Index.HorizonOf(Table, new Token(5)));
         Assert.Equal(_replica.Horizons.Index.StateOf(Table, Group)!.ToBytes(), again.Index.StateOf(Table, Group)!.ToBytes());
-        Assert.True(again.Index.RefusesMutation(Table, new Token(5), Floored(-1)));
-        Assert.True(again.Index.RefusesReadRepair(Table, new Token(5), new CreationTime(Cut.Milliseconds - 1)));
-        Assert.False(again.Index.RefusesReadRepair(Table, new Token(5), Cut));
+        Assert.True(_replica.Refuses(RowOrigin.Write(Floored(-1), Epoch.Zero), again));
+        Assert.True(_replica.Refuses(RowOrigin.ReadRepair(new CreationTime(Cut.Milliseconds - 1), Epoch.Zero), again));
+        Assert.False(_replica.Refuses(RowOrigin.ReadRepair(Cut, Epoch.Zero), again));
     }
 
     [Fact]
@@ -99,7 +100,7 @@ public sealed class HorizonsTests
         await ExchangeAsync(Second);
         await ExchangeAsync(Third);
         Assert.Equal([ReplyStatus.Ok, ReplyStatus.Stale], [Write(1), Write(3)]);
-        Assert.True(_replica.Horizons.Index.MayResurrect(Table, new Token(5), Ago(3)));
+        Assert.True(_replica.Refuses(RowOrigin.Commit(Ago(3), wasAccepted: true)));
 
         static CreationTime Ago(int hours) => new(Now.Milliseconds - (hours * TimeSpan.MillisecondsPerHour));
 
@@ -265,8 +266,8 @@ public sealed class HorizonsTests
         await _replica.Horizons.Exchanges.BeginAsync(Table, Group, Third, Now, reborn, default);
         Assert.False(await _replica.Horizons.Exchanges.EndAsync(Table, Group, Second, Now));
         Assert.True(await _replica.Horizons.Exchanges.EndAsync(Table, Group, Third, Now));
-        Assert.True(_replica.Horizons.Index.RefusesRepair(Table, new Token(5), Now, incarnation: 5));
-        Assert.False(_replica.Horizons.Index.RefusesRepair(Table, new Token(5), Now, incarnation: 0));
+        Assert.True(_replica.Refuses(RowOrigin.Exchange(Now, Epoch.Zero, incarnation: 5)));
+        Assert.False(_replica.Refuses(RowOrigin.Exchange(Now, Epoch.Zero, incarnation: 0)));
     }
 
     [Fact]

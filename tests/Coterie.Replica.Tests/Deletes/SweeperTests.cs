@@ -7,6 +7,7 @@ using Coterie.Model.Reads;
 using Coterie.Model.Rows;
 using Coterie.Model.Time;
 using Coterie.Replica.Deletes;
+using Coterie.Replica.Mutations;
 using Coterie.Replica.Merkle;
 using Coterie.Storage;
 using Coterie.Storage.Merkle;
@@ -56,7 +57,7 @@ public sealed class SweeperTests : IAsyncLifetime, IStorageWriter
         var result = await SweepAllAsync();
         Assert.Equal(new SweepResult(2, 4, IsDone: true, OldestLeft: Cut.Milliseconds), result);
         Assert.Equal([(byte)2, (byte)3], Keys("a").Select(key => key[1]));
-        Assert.True(_replica.Horizons.Index.RefusesReadRepair(Table, new Token(5), Old));
+        Assert.True(_replica.Refuses(RowOrigin.ReadRepair(Old, default)));
         Assert.Equal(0, (await SweepAllAsync()).Swept);
     }
 

@@ -114,7 +114,7 @@ internal sealed class RowSender : IMessenger, ILiveness, IDisposable
         send();
     }
 
-    /// <summary>"yes" if the row is stored or its proposal accepted. Otherwise the reply's status, or "no" if that reports no error.</summary>
+    /// <summary>"yes" if the row is stored or its proposal accepted. Otherwise the status of a failed reply, or else "no".</summary>
     public string Outcome()
     {
         var isProposal = _route is Route.NewProposal or Route.RepeatedProposal;

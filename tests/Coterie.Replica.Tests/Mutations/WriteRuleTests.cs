@@ -1,11 +1,11 @@
 using System.Collections.Immutable;
 using Coterie.Model.Formats;
 using Coterie.Model.Ids;
-using Coterie.Model.Keys;
 using Coterie.Model.Metadata;
 using Coterie.Model.Metadata.Ring;
 using Coterie.Model.Schema;
 using Coterie.Model.Time;
+using Coterie.Replica.Mutations;
 using static Coterie.Replica.Tests.ReplicaFixture;
 
 namespace Coterie.Replica.Tests.Mutations;
@@ -23,9 +23,9 @@ public sealed class WriteRuleTests
     //                       write      replay     backup readRep exchange new    repeated accepted other  recall
     [InlineData("usual:      yes        yes        yes    yes     yes      yes    yes      yes      yes    yes")]
     [InlineData("dropped:    Stale      yes        Failed Stale   yes      Stale  Stale    yes      yes    yes")]
-    [InlineData("discarded:  Stale      Stale      Stale  Stale   Stale    Stale  Stale    Stale    Stale  yes")]
-    [InlineData("given up:   Moved      Moved      Failed Moved   Failed   Moved  Moved    Moved    Moved  yes")]
-    [InlineData("uncleared:  Moved      Moved      Failed Moved   Failed   Failed Failed   Failed   Failed yes")]
+    [InlineData("discarded:  Stale      Stale      Stale  Stale   Stale    Stale  Stale    Stale    Stale  no")]
+    [InlineData("given up:   Moved      Moved      Failed Moved   Failed   Moved  Moved    Moved    Moved  no")]
+    [InlineData("uncleared:  Moved      Moved      Failed Moved   Failed   Failed Failed   Failed   Failed no")]
     [InlineData("aged:       Stale      Stale      Failed yes     yes      Stale  yes      yes      Stale  no")]
     [InlineData("floor:      Stale      Stale      Failed yes     yes      Stale  yes      yes      Stale  no")]
     [InlineData("horizon:    Stale      Stale      Failed yes     yes      Stale  yes      Stale    Stale  no")]
@@ -46,9 +46,9 @@ public sealed class WriteRuleTests
     [Theory]
     //                       write      replay     backup readRep exchange new    repeated accepted other  recall
     [InlineData("usual:      yes        yes        yes    yes     yes      yes    yes      yes      yes    yes")]
-    [InlineData("dropped:    Stale      yes        Failed Stale   yes      yes    yes      yes      yes    yes")]
-    [InlineData("discarded:  Stale      Stale      Failed Stale   yes      yes    yes      yes      yes    yes")]
-    [InlineData("given up:   Moved      Moved      Failed Moved   Failed   yes    yes      yes      yes    yes")]
+    [InlineData("dropped:    Stale      yes        Failed Stale   yes      no     no       yes      yes    yes")]
+    [InlineData("discarded:  Stale      Stale      Failed Stale   Failed   no     no       Stale    Stale  no")]
+    [InlineData("given up:   Moved      Moved      Failed Moved   Failed   no     no       Moved    Moved  no")]
     [InlineData("placed:     Moved      yes        Failed Moved   yes      no     no       yes      yes    yes")]
     [InlineData("floor:      Stale      Stale      Failed yes     yes      Stale  yes      yes      Stale  no")]
     [InlineData("swept:      Stale      Stale      Failed Stale   Failed   Stale  yes      Stale    Stale  no")]
@@ -63,6 +63,16 @@ public sealed class WriteRuleTests
         await EnterAsync(sender.Replica, state);
         sender.Replica.Complete(sender.Replica.Held.Dequeue());
     });
+
+    [Fact]
+    public void A_decision_allocates_nothing()
+    {
+        var replica = new ReplicaFixture { IsBootstrapped = true };
+        foreach (var kind in Enum.GetValues<OriginKind>())
+        {
+            Allocation.AssertAtMost(0, () => replica.Refuses(new RowOrigin(kind, Now)), () => kind.ToString());
+        }
+    }
 
     private static async Task CheckAsync(string line, Func<RowSender, string, Task> run)
     {

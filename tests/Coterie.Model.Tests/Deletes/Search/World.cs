@@ -201,7 +201,7 @@ internal sealed class World(Scene scene, Rule leftOut)
         return state.With(replica, before with { Group = before.Group.Reached(horizon), Floor = Math.Max(before.Floor, floor.Milliseconds / Hour) });
     }
 
-    /// <summary>The check of <c>HorizonIndex.MayResurrect</c>.</summary>
+    /// <summary>The check of <c>WriteRule</c> for the commit of an accepted proposal.</summary>
     private bool IsProposalRefused(State state) =>
         (leftOut == Rule.TimedAppliesProposals || !Rules.HasExpired(Time(ValueFormed), Clock(state, ValueCoordinator) * Hour))
         && Rules.IsBehindHorizon(Time(ValueFormed), state[ValueCoordinator].Group);
