@@ -25,6 +25,7 @@ using Coterie.Replica.Paxos;
 using Coterie.Replica.RaftGroups;
 using Coterie.Replica.Recovery;
 using Coterie.Replica.Stores;
+using Coterie.Server;
 using Coterie.Server.Access;
 using Coterie.Server.Dynamo;
 using Coterie.Server.Feeds;
@@ -36,8 +37,8 @@ namespace Coterie.Node;
 
 /// <summary>One database node, wired the same way in production, the simulator and unit tests. It starts and stops only once.</summary>
 /// <remarks>
-/// Startup order, dependencies first: storage writer, identity, cluster membership, replica, clock, coordinators, clients. Shutdown begins
-/// with the clients and ends with the writer, so that pending writes are stored. Everything runs on the caller's scheduler.
+/// <see cref="StartAsync"/> gives the order of the start. Shutdown begins with the clients and ends with the writer, so that pending writes
+/// are stored. Everything runs on the caller's scheduler.
 /// </remarks>
 public sealed class CoterieNode : IAsyncDisposable
 {
@@ -55,6 +56,8 @@ public sealed class CoterieNode : IAsyncDisposable
     private CqlFrontend? _frontend;
     private LossWatch? _lossWatch;
     private RollbackBreak? _rollback;
+    private volatile bool _hasStarted;
+    private volatile bool _isStopping;
 
     public CoterieNode(NodeParts parts)
     {
@@ -70,8 +73,19 @@ public sealed class CoterieNode : IAsyncDisposable
     /// <summary>This node's id, set once startup has loaded or generated it.</summary>
     public NodeId Id { get; private set; }
 
-    /// <summary>Whether the node is serving clients. It becomes false when shutdown begins, or its store is found to be old.</summary>
-    public bool IsServing { get => field && _cluster is { StoreWatch.IsOld: false }; private set; }
+    /// <summary>Whether the node serves clients, and if not, why. A new reason not to serve is added here, and nowhere else.</summary>
+    public ServiceStatus Status => ServiceStatus.Of(new ServiceFacts
+    {
+        HasStarted = _hasStarted,
+        IsStopping = _isStopping,
+        StoreHold = _cluster is { StoreWatch.IsOld: true } ? OldStore : null,
+        Obstacle = _cluster?.JoinObstacle ?? _rollback?.Obstacle,
+        IsDeparting = _cluster is { Context.Gate.IsClosed: true },
+        Sickness = Liveness?.Health.RefusalCause,
+    });
+
+    /// <inheritdoc cref="ServiceStatus.IsUp"/>
+    public bool IsServing => Status.IsUp;
 
     /// <summary>Describes why the node's store is old and what it waits for; null unless it is known to be old.</summary>
     public string? OldStore => _cluster?.StoreWatch.OldStore;
@@ -89,12 +103,6 @@ public sealed class CoterieNode : IAsyncDisposable
     /// <see cref="Sickness"/>, this does not depend on the peers' disks.
     /// </summary>
     public bool IsDiskTooSlow => _context.Disk.Delay.Sustained > _context.Options.Timeouts.Write / 4;
-
-    /// <summary>Whether the node sends clients to other nodes, because it is very sick or about to leave.</summary>
-    public bool RefusesClients => Liveness?.Health.Refusal is not null || IsDeparting;
-
-    /// <summary>Whether the node has given up its ranges, and has stopped serving to hand over its hints and batches.</summary>
-    public bool IsDeparting => _cluster?.Context.Gate.IsClosed == true;
 
     public Watchdog Watchdog { get; }
 
@@ -166,9 +174,6 @@ public sealed class CoterieNode : IAsyncDisposable
     /// <summary>The number of tables and groups for which this node refuses reads while it recovers lost data. Null unless it is serving.</summary>
     public int? Incomplete => IsServing ? CountIncomplete() : null;
 
-    /// <summary>Why the node has not joined yet, or cannot confirm that it is still a member. Null if there is no obstacle.</summary>
-    public string? JoinObstacle => _cluster?.JoinObstacle;
-
     /// <summary>Hot partitions, huge partitions and tombstone-heavy reads. Null before startup.</summary>
     public PartitionOutliers? Outliers => _replica?.Outliers;
 
@@ -217,6 +222,8 @@ public sealed class CoterieNode : IAsyncDisposable
     public async Task StartAsync(CancellationToken cancellationToken)
     {
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _stopping.Token);
+
+        // The store. Every write updates the Merkle leaves and the timestamp ceilings, so both are loaded before the writer starts.
         _context.Leaves.Load();
         _context.Stamps.Load();
         _context.Writer.Start();
@@ -225,6 +232,7 @@ public sealed class CoterieNode : IAsyncDisposable
             _context.Start(_sync);
         }
 
+        // Identity and membership. Messages carry the id and the clock, and each loss is durable before a peer can ask anything.
         Id = await _losses.IdentityAsync();
         var clock = new HybridClock(_context.Time, _context.State.ClockCeiling());
         _clockCeiling = new ClockCeilingWriter(clock, _context.State, _context.Time, _context.Log)
@@ -236,6 +244,10 @@ public sealed class CoterieNode : IAsyncDisposable
         };
         var (cluster, replica) = await JoinAsync(clock, linked.Token);
         _context.Parts.Joined?.Invoke(cluster.Metadata.Current.ClusterId);
+
+        // Whether this process may act as the member. The first heartbeats show which peers are up, and bring later metadata, which may
+        // say that the node was removed or runs elsewhere. The witnesses record the start last: a duplicate's start would make the real
+        // member's store seem old. With an old store, the start waits here.
         await cluster.FirstRoundAsync(linked.Token);
         await cluster.WaitForVotersAsync(_context.State.ClockCeiling(), linked.Token);
         await cluster.ConfirmAddressesAsync(linked.Token);
@@ -245,7 +257,9 @@ public sealed class CoterieNode : IAsyncDisposable
             _context.Parts.Confirmed?.Invoke();
         }
 
-        if (!_context.Stamps.AreKnown && replica.Deletes.LastLoss > 0)
+        // What writes depend on: the timestamp ceilings, the clock's ceiling and the counting identity. A store that was lost or has gone
+        // back lacks ceilings as well as Paxos state. It recovers that state only after this step, so an interrupted start repeats it.
+        if (replica.RecoversPaxosState)
         {
             await LostCeilings.FetchAsync(cluster.Context, linked.Token);
         }
@@ -253,22 +267,27 @@ public sealed class CoterieNode : IAsyncDisposable
         _context.Stamps.Learn(cluster.Liveness.StampCeiling);
         await _clockCeiling.StartAsync(linked.Token);
         await replica.Counting.LoadAsync(_context.Parts.Ids);
+
+        // The coordinators and the background work. They come before the wait for tokens, because these loops give a new node its ranges.
         _coordinator = await CoordinatorRuntime.StartAsync(_context, cluster, replica, clock, linked.Token);
         replica.Start();
         _context.Start(cluster.Formats);
         _context.Start(cluster.Ring);
         _context.Start(cluster.Drops);
         await cluster.WaitForTokensAsync(linked.Token);
+
+        // After a rollback, the feeds get their break before any client can use an earlier cursor.
         if (_rollback is { } rollback)
         {
             _context.Start(rollback);
             await rollback.MayServe.WaitAsync(linked.Token);
         }
 
+        // Clients. The port opens last, since drivers take an open port for a node that serves. The backup schedules need a serving node.
         Backups = _context.Parts.Backups is { } storage ? NewBackups(storage, cluster, replica, _coordinator) : null;
-        _frontend = new CqlFrontend(_context, cluster, _coordinator, replica, clock, Backups?.Tables, _stopping.Token);
+        _frontend = new CqlFrontend(_context, cluster, _coordinator, replica, clock, Backups?.Tables, () => Status, _stopping.Token);
         await _frontend.StartAsync(linked.Token);
-        IsServing = true;
+        _hasStarted = true;
         _context.Log.Serving(Id);
         _lossWatch = new LossWatch(_context, CountIncomplete);
         _context.Start(_lossWatch);
@@ -345,7 +364,7 @@ public sealed class CoterieNode : IAsyncDisposable
     {
         // Yield first: the caller may hold this node's lock, or belong to a component that is about to be stopped.
         await Task.Yield();
-        IsServing = false;
+        _isStopping = true;
         await StopAsync(_frontend);
         if (_coordinator is { } coordinator && _failed.Task is { IsCompletedSuccessfully: true, Result: LeftClusterException })
         {

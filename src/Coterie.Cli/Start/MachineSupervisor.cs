@@ -26,6 +26,9 @@ internal sealed class MachineSupervisor : IDisposable
     private static readonly TimeSpan RefusalPause = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan PollPause = TimeSpan.FromMilliseconds(500);
 
+    /// <summary>The pause between two looks at the nodes once they have all served, for systemd's status line.</summary>
+    private static readonly TimeSpan WatchPause = TimeSpan.FromSeconds(5);
+
     /// <summary>How long a node may take to close its store after its drain, before it is killed.</summary>
     private static readonly TimeSpan CloseTimeout = TimeSpan.FromSeconds(40);
 
@@ -44,6 +47,9 @@ internal sealed class MachineSupervisor : IDisposable
 
     /// <summary>How often each node has ended by itself, by node number.</summary>
     private readonly ConcurrentDictionary<int, int> _crashes = [];
+
+    /// <summary>The numbers of the nodes that have refused to start, and wait for their next attempt.</summary>
+    private readonly ConcurrentDictionary<int, bool> _refusing = [];
     private volatile bool _isReady;
     private volatile bool _hasServed;
 
@@ -90,7 +96,7 @@ internal sealed class MachineSupervisor : IDisposable
         }
 
         await using var stopping = _stop.Token.Register(ServiceManager.Stopping);
-        var reporting = ReportStartAsync();
+        var reporting = ReportAsync();
         var codes = await Task.WhenAll(Numbers.Select(async number => _ended[number] = await KeepRunningAsync(number)));
         await _stop.CancelAsync();
         await reporting;
@@ -162,12 +168,9 @@ internal sealed class MachineSupervisor : IDisposable
 
         if (child.HasRefused)
         {
-            ServiceManager.Status($"node{number} has refused to start: see the log");
+            _refusing[number] = true;
             await Task.WhenAny(Task.Delay(RefusalPause, _stop.Token));
-            if (_hasServed && !_stop.IsCancellationRequested)
-            {
-                ServiceManager.Serving();
-            }
+            _refusing.TryRemove(number, out _);
         }
 
         return null;
@@ -221,17 +224,18 @@ internal sealed class MachineSupervisor : IDisposable
     private bool ServesWithout(int number) =>
         _isReady && Numbers.Any(other => other != number && NodeFiles.IsMember(_nodes[other - 1].DataDirectory));
 
-    /// <summary>Tells systemd when all nodes answer, and then when all serve clients.</summary>
-    private async Task ReportStartAsync()
+    /// <summary>Tells systemd when all nodes answer, and from then on whether they serve clients.</summary>
+    private async Task ReportAsync()
     {
         using var client = new AdminClient();
         try
         {
-            while (!_hasServed)
+            string? shown = null;
+            while (!_hasServed || ServiceManager.IsListening)
             {
-                await Task.Delay(PollPause, _stop.Token);
+                await Task.Delay(_hasServed ? WatchPause : PollPause, _stop.Token);
                 var expected = Numbers.Where(number => !_ended.TryGetValue(number, out var code) || code != ExitCodes.Success).ToList();
-                if (expected.FindAll(number => _crashes.GetValueOrDefault(number) < CrashesAwaitedMax) is [_, ..] sound)
+                if (!_hasServed && expected.FindAll(number => _crashes.GetValueOrDefault(number) < CrashesAwaitedMax) is [_, ..] sound)
                 {
                     expected = sound;
                 }
@@ -241,23 +245,33 @@ internal sealed class MachineSupervisor : IDisposable
                 if (!_isReady && Array.IndexOf(reports, null) is >= 0 and var silent)
                 {
                     ServiceManager.StillStarting($"waiting for node{expected[silent]}");
+                    continue;
                 }
-                else if (!_isReady)
+
+                if (!_isReady)
                 {
                     _isReady = true;
                     ServiceManager.Ready();
                 }
 
-                _hasServed = Array.TrueForAll(reports, static report => report is { Serving: true });
+                _hasServed |= Array.TrueForAll(reports, static report => report is { Serving: true });
+                var line = expected.Zip(reports, TroubleOf).OfType<string>().FirstOrDefault() ?? "serving clients";
+                if (line != shown)
+                {
+                    ServiceManager.Status(shown = line);
+                }
             }
-
-            ServiceManager.Serving();
         }
         catch (OperationCanceledException)
         {
             // The service is stopping.
         }
     }
+
+    /// <summary>Says why a node takes no requests; null if it does.</summary>
+    private string? TroubleOf(int number, StatusReport? report) => report is { TakesRequests: true } ? null
+        : _refusing.ContainsKey(number) ? $"node{number} has refused to start: see the log"
+        : $"node{number} is {report?.ServiceDescription ?? "not answering"}";
 
     /// <returns>Null unless the node's own process answers.</returns>
     private async Task<StatusReport?> StatusAsync(AdminClient client, int number) =>

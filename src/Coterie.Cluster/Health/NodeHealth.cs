@@ -14,15 +14,15 @@ public sealed partial class NodeHealth(TimeSpan slowAfter, Func<DiskDelay> diskD
     private readonly Diagnosis _diagnosis = new(slowAfter);
     private readonly TrackedLock _lock = new();
     private volatile Sickness _sickness;
-    private volatile string? _refusal;
+    private volatile string? _refusalCause;
 
     /// <summary>Raised when this node's work should start to go to other nodes.</summary>
     public event Action? BecameUnhealthy;
 
     public Sickness Sickness => _sickness;
 
-    /// <summary>The message with which new client requests are refused; null while they are served.</summary>
-    public string? Refusal => _refusal;
+    /// <summary>The sickness for which new client requests are refused, in words; null while they are served.</summary>
+    public string? RefusalCause => _refusalCause;
 
     internal HealthReport Report
     {
@@ -45,7 +45,7 @@ public sealed partial class NodeHealth(TimeSpan slowAfter, Func<DiskDelay> diskD
         }
 
         var after = _sickness = _diagnosis.Report.Sickness;
-        _refusal = _diagnosis.RefusesClients ? $"This node is sick ({after.Describe()}) and runs no new requests: use another node" : null;
+        _refusalCause = _diagnosis.RefusesClients ? after.Describe() : null;
         Log(began: after & ~before, ended: before & ~after, clockError, peers.Count);
         if (after.DelaysRequests() && !before.DelaysRequests())
         {

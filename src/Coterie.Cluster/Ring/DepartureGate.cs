@@ -12,7 +12,4 @@ public sealed class DepartureGate
         get => _isClosed;
         set => _isClosed = value;
     }
-
-    /// <summary>The message with which new client requests are refused; null while they are served.</summary>
-    public string? Refusal => _isClosed ? "This node is leaving the cluster and runs no new requests: use another node" : null;
 }

@@ -28,7 +28,7 @@ internal sealed class DynamoRequests(CoterieNode node, SignatureGate? gate, Dyna
     private readonly string _run = Guid.NewGuid().ToString("N")[..16];
     private long _count;
 
-    private DynamoFrontend Frontend => node.Dynamo ?? throw DynamoException.Unavailable("This node is starting or stopping");
+    private DynamoFrontend Frontend => node.Dynamo ?? throw DynamoException.Unavailable($"This node is {node.Status.Description}");
 
     public async Task AnswerAsync(HttpContext context)
     {
@@ -167,19 +167,18 @@ internal sealed class DynamoRequests(CoterieNode node, SignatureGate? gate, Dyna
     /// </summary>
     private Task AnswerGetAsync(HttpContext context)
     {
-        var (request, response, metadata) = (context.Request, context.Response, node.Metadata);
-        if (!node.IsServing || request.Path.Value is not ("/" or "/localnodes"))
-        {
-            response.StatusCode = node.IsServing ? StatusCodes.Status404NotFound : StatusCodes.Status503ServiceUnavailable;
-            return Task.CompletedTask;
-        }
-
+        var (request, response, status, metadata) = (context.Request, context.Response, node.Status, node.Metadata);
         if (request.Path == "/")
         {
             response.ContentType = "text/plain; charset=utf-8";
-            var trouble = node.IsDeparting ? "leaving" : node.RefusesClients ? "sick" : null;
-            response.StatusCode = trouble is null ? StatusCodes.Status200OK : StatusCodes.Status503ServiceUnavailable;
-            return response.WriteAsync($"{trouble ?? "healthy"}: {request.Host}");
+            response.StatusCode = status.TakesRequests ? StatusCodes.Status200OK : StatusCodes.Status503ServiceUnavailable;
+            return response.WriteAsync($"{(status.TakesRequests ? "healthy" : status.Name)}: {request.Host}");
+        }
+
+        if (!status.IsUp || request.Path.Value != "/localnodes")
+        {
+            response.StatusCode = status.IsUp ? StatusCodes.Status404NotFound : StatusCodes.Status503ServiceUnavailable;
+            return Task.CompletedTask;
         }
 
         var (datacenter, rack) = (request.Query["dc"].FirstOrDefault() ?? metadata.Nodes[node.Id].Datacenter, request.Query["rack"].FirstOrDefault());

@@ -189,8 +189,7 @@ public static partial class NodeHost
     {
         try
         {
-            await using var node = await RunningNode.StartAsync(options, directory, logging, stop, ServiceManager.Ready, giveUp: ExitStuck);
-            ServiceManager.Serving();
+            await using var node = await RunningNode.StartAsync(options, directory, logging, stop, isService: true, giveUp: ExitStuck);
             LogReady(log, options.CqlAddress, options.PeerAddress, options.AdminAddress);
             await console.StartAsync(stop);
             var failure = await node.UntilStoppedAsync(stop);

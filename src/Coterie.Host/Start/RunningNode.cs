@@ -65,6 +65,7 @@ internal sealed partial class RunningNode : IAsyncDisposable
     private readonly WatchdogThread _watchdog;
     private readonly TimeProvider _time = TimeProvider.System;
     private readonly ILogger _log;
+    private ServiceStatusLine? _statusLine;
 
     private RunningNode(HostOptions options, DataDirectory directory, ILoggerFactory logging, TestRig? rig, Action<string>? giveUp)
     {
@@ -229,10 +230,11 @@ internal sealed partial class RunningNode : IAsyncDisposable
     }
 
     /// <summary>Starts the node. Completes when it serves clients; the admin address responds from the beginning.</summary>
-    /// <param name="answers">Called once the admin address responds.</param>
+    /// <param name="isService">Whether the node reports to the <see cref="ServiceManager"/> of the process.</param>
     /// <param name="giveUp">Terminates the process if the node is stuck. Null if the node does not own the process.</param>
     public static async Task<RunningNode> StartAsync(
-        HostOptions options, DataDirectory directory, ILoggerFactory logging, CancellationToken stop, Action? answers = null, TestRig? rig = null, Action<string>? giveUp = null)
+        HostOptions options, DataDirectory directory, ILoggerFactory logging, CancellationToken stop, bool isService = false,
+        TestRig? rig = null, Action<string>? giveUp = null)
     {
         var running = new RunningNode(options, directory, logging, rig, giveUp);
         try
@@ -243,7 +245,12 @@ internal sealed partial class RunningNode : IAsyncDisposable
                 await remote.StartAsync(stop);
             }
 
-            answers?.Invoke();
+            if (isService && ServiceManager.IsListening)
+            {
+                ServiceManager.Ready();
+                running._node.Supervise(running._statusLine = new ServiceStatusLine(() => running._node.Status, ServiceManager.Status));
+            }
+
             await running._node.StartAsync(stop);
             running._mark.Started(options.Sync);
             running._signatures?.CheckKeyFile();
@@ -326,6 +333,7 @@ internal sealed partial class RunningNode : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
+        await (_statusLine?.DisposeAsync() ?? ValueTask.CompletedTask);
         await _firstRole.DisposeAsync();
         await _history.DisposeAsync();
         foreach (var remote in _remote)

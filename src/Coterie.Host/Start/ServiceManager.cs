@@ -11,14 +11,15 @@ internal static class ServiceManager
 {
     public const string SocketVariable = "NOTIFY_SOCKET";
 
-    public static void Ready() => Notify("READY=1\nSTATUS=waiting for the other nodes");
+    /// <summary>Whether a service manager has asked for reports.</summary>
+    public static bool IsListening => Environment.GetEnvironmentVariable(SocketVariable) is { Length: > 0 };
 
-    public static void Serving() => Notify("STATUS=serving clients");
+    public static void Ready() => Notify("READY=1");
 
     /// <summary>Shows what the start waits for, and postpones the timeout at which systemd would stop all of the service's processes.</summary>
     public static void StillStarting(string status) => Notify($"EXTEND_TIMEOUT_USEC=90000000\nSTATUS={status}");
 
-    public static void Status(string status) => Notify($"STATUS={status}");
+    public static void Status(string status) => Notify($"STATUS={status.ReplaceLineEndings(" ")}");
 
     public static void Stopping() => Notify("STOPPING=1\nSTATUS=finishing requests in flight");
 

@@ -124,8 +124,7 @@ internal sealed class ClusterRuntime : IAsyncDisposable
     public NodeInfo Own => Settings().Self;
 
     /// <summary>Why the node has not joined yet, or is waiting for other members. Null if there is no obstacle so far.</summary>
-    public string? JoinObstacle =>
-        StoreWatch.OldStore ?? (Metadata.Current.IsBootstrapped ? _isolationReason ?? _addresses.Obstacle : _bootstrap.Obstacle);
+    public string? JoinObstacle => Metadata.Current.IsBootstrapped ? _isolationReason ?? _addresses.Obstacle : _bootstrap.Obstacle;
 
     /// <summary>Completes when the node is a member. All message handlers must be registered first.</summary>
     /// <exception cref="LostIdentityException">The cluster knows the node at this address by another identity.</exception>

@@ -1,4 +1,5 @@
 using Coterie.Dynamo.Backups;
+using Coterie.Server;
 using Coterie.Server.Access;
 using Coterie.Server.Cql.Connections;
 using Coterie.Server.Cql.Events;
@@ -21,7 +22,7 @@ internal sealed class CqlFrontend : IAsyncDisposable
     /// <param name="stopping">Cancelled at shutdown, once no client is waiting.</param>
     public CqlFrontend(
         NodeContext node, ClusterRuntime cluster, CoordinatorRuntime coordinator, ReplicaRuntime replica, Model.Time.HybridClock clock,
-        IClusterBackups? backups, CancellationToken stopping)
+        IClusterBackups? backups, Func<ServiceStatus> status, CancellationToken stopping)
     {
         _node = node;
         _schemas = new MemberSchemas(cluster.Metadata, cluster.Liveness, cluster.EpochOf);
@@ -45,6 +46,7 @@ internal sealed class CqlFrontend : IAsyncDisposable
             Cluster = cluster.Context,
             Metadata = cluster.Metadata,
             Heartbeats = cluster.Liveness,
+            Status = status,
             Coordinators = coordinator.Router.All,
             Access = new AccessServices(new AccessControl(cluster.Metadata), Shares, Logins, node.Parts.Passwords, node.Parts.Audit),
             Clock = clock,

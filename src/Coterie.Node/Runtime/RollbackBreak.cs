@@ -13,9 +13,13 @@ internal sealed class RollbackBreak(NodeContext node, MetadataService metadata) 
 
     private readonly BreakFeeds _change = BreakFeeds.Of(metadata.Current);
     private readonly TaskCompletionSource _mayServe = new();
+    private volatile string? _obstacle;
 
     /// <summary>Completes once this node knows of the break, or at once if the cluster's format level has no such breaks yet.</summary>
     public Task MayServe => _mayServe.Task;
+
+    /// <summary>Why the node still waits for the break; null unless an attempt has failed.</summary>
+    public string? Obstacle => MayServe.IsCompleted ? null : _obstacle;
 
     protected override async Task RunAsync()
     {
@@ -53,9 +57,10 @@ internal sealed class RollbackBreak(NodeContext node, MetadataService metadata) 
         }
         catch (MetadataUnavailableException unavailable)
         {
-            if (logsWait && !MayServe.IsCompleted)
+            _obstacle = $"it has started on a snapshot, and its feeds need a break first. {unavailable.Message}";
+            if (logsWait && Obstacle is { } obstacle)
             {
-                node.Log.Lonely($"it has started on a snapshot, and its feeds need a break first. {unavailable.Message}");
+                node.Log.Lonely(obstacle);
             }
 
             return false;

@@ -42,7 +42,7 @@ public sealed class DynamoFrontend
         try
         {
             await _services.Heartbeats.SettleTimeAsync();
-            if (_services.Refusal is { } refusal)
+            if (_services.Status().Refusal is { } refusal)
             {
                 throw DynamoException.Unavailable(refusal);
             }

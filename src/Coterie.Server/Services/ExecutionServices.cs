@@ -15,11 +15,11 @@ internal record ExecutionServices
 
     public required MetadataService Metadata { get; init; }
 
-    /// <summary>Knows whether this node is too sick to run requests, or unsure of the time.</summary>
+    /// <summary>Knows whether this node is unsure of the time.</summary>
     public required LivenessMonitor Heartbeats { get; init; }
 
-    /// <summary>The message with which a sick or leaving node refuses new requests; null while they are served.</summary>
-    public string? Refusal => Heartbeats.Health.Refusal ?? Cluster.Gate.Refusal;
+    /// <summary>Returns whether the node serves clients.</summary>
+    public required Func<ServiceStatus> Status { get; init; }
 
     public required Coordinators Coordinators { get; init; }
 

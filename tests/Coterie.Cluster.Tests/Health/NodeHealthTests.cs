@@ -17,7 +17,7 @@ public sealed class NodeHealthTests : ILogger
 
     public NodeHealthTests() => _health = new NodeHealth(TimeSpan.FromMilliseconds(200), () => new(_disk, _disk), this);
 
-    private (Sickness Sickness, bool Refuses) Verdict => (_health.Sickness, _health.Refusal is not null);
+    private (Sickness Sickness, bool Refuses) Verdict => (_health.Sickness, _health.RefusalCause is not null);
 
     [Theory]
     [InlineData(3_000, 5, 5, true)]

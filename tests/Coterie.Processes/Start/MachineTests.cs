@@ -48,9 +48,16 @@ public sealed class MachineTests : IDisposable
 
         // A node that is frozen makes the machine unready. One that dies is started again, alone.
         Signals.Send((int)second["processId"]!, PosixSignalNumber.Stop);
-        var frozen = await ReadinessAsync();
-        Signals.Send((int)second["processId"]!, PosixSignalNumber.Kill);
-        Assert.Equal(HttpStatusCode.ServiceUnavailable, frozen);
+        try
+        {
+            Assert.Equal(HttpStatusCode.ServiceUnavailable, await ReadinessAsync());
+            await NotifiedAsync("STATUS=node2 is not answering");
+        }
+        finally
+        {
+            Signals.Send((int)second["processId"]!, PosixSignalNumber.Kill);
+        }
+
         await service.LineAsync("was killed by SIGKILL (9), and is started again");
         await Until.TrueAsync("both nodes are ready", async () => await ReadinessAsync() == HttpStatusCode.OK);
         Assert.Equal((int)first["processId"]!, (int)(await StatusAsync(1))["processId"]!);

@@ -25,7 +25,7 @@ public sealed class FoundingTests
         cluster.Nodes[0].Start();
         cluster.Nodes[1].Start();
         cluster.Simulation.RunFor(TimeSpan.FromSeconds(20));
-        Assert.Equal("it waits for n3.test:7000", cluster.Nodes[0].Node!.JoinObstacle);
+        Assert.Equal("it waits for n3.test:7000", cluster.Nodes[0].Node!.Status.Obstacle);
 
         cluster.Nodes[2].Start();
         cluster.AwaitServing(Script.Limit);
@@ -88,7 +88,7 @@ public sealed class FoundingTests
             Assert.All(founders, node => Assert.Equal(isPlanted, node.Node!.Metadata.IsBootstrapped));
             if (!isPlanted)
             {
-                Assert.Equal("it waits for n4.test:7000, n5.test:7000", founders[0].Node!.JoinObstacle);
+                Assert.Equal("it waits for n4.test:7000, n5.test:7000", founders[0].Node!.Status.Obstacle);
                 cluster.Simulation.Network.HealAll();
                 cluster.AwaitServing(RecoveryLimit);
                 Assert.All(founders, node => Assert.Equal(first.MemberWith(node.Name), node.Node!.Id));

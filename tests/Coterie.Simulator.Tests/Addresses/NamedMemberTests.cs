@@ -98,7 +98,7 @@ public sealed class NamedMemberTests
         var (id, replacement) = (old.Node!.Id, script.Cluster.StartNamesake(old));
         script.Wait(30);
         Assert.True(old.IsServing);
-        Assert.Equal($"a member with its name still runs at {old.Peer}", replacement.Node!.JoinObstacle);
+        Assert.Equal($"a member with its name still runs at {old.Peer}", replacement.Node!.Status.Obstacle);
 
         old.Crash(silent: false);
         script.Await(() => replacement.IsWhole);

@@ -97,7 +97,7 @@ public sealed class MachineTests
     {
         var stray = script.Cluster.JoinBeside(script.Cluster.Nodes[0]);
         stray.Rack = "rack2";
-        script.Await(() => stray.Node?.JoinObstacle?.Contains("must be in its rack, dc1/rack1", StringComparison.Ordinal) == true);
+        script.Await(() => stray.Node?.Status.Obstacle?.Contains("must be in its rack, dc1/rack1", StringComparison.Ordinal) == true);
         Assert.Equal(3, script.Cluster.Newest.Nodes.Count);
     });
 
@@ -105,7 +105,7 @@ public sealed class MachineTests
     public void Below_its_format_level_no_node_joins_a_machine() => Script.Run(new() { Program = new(10) }, script =>
     {
         var early = script.Cluster.JoinBeside(script.Cluster.Nodes[0]);
-        script.Await(() => early.Node?.JoinObstacle?.Contains("format level 11", StringComparison.Ordinal) == true);
+        script.Await(() => early.Node?.Status.Obstacle?.Contains("format level 11", StringComparison.Ordinal) == true);
         Assert.Equal(3, script.Cluster.Newest.Nodes.Count);
     });
 

@@ -26,7 +26,7 @@ public sealed class StarvedHostTests
             while (simulation.Now < end + TimeSpan.FromSeconds(1))
             {
                 script.Wait(0.05);
-                mostRefusing = Math.Max(mostRefusing, nodes.Count(static node => node.Node!.RefusesClients));
+                mostRefusing = Math.Max(mostRefusing, nodes.Count(static node => !node.Node!.Status.TakesRequests));
             }
         }
 

@@ -74,7 +74,7 @@ internal sealed class DiagnosisWatch(SimulatedCluster cluster, IReadOnlyList<Sim
         foreach (var (index, victim) in victims.Index())
         {
             _reported[index] |= SicknessOf(victim);
-            _hasRefused[index] |= victim.Node?.RefusesClients == true;
+            _hasRefused[index] |= victim.Node is { Status: { IsUp: true, TakesRequests: false } };
         }
 
         _firstReport ??= _reported.Contains(Sickness.None) ? null : cluster.Simulation.Now;

@@ -17,7 +17,7 @@ internal static class ScenarioViews
         "rows" => Rows(node),
         "alive" => Alive(cluster, node),
         "members" => Members(node),
-        "obstacle" => node.Node?.JoinObstacle ?? "none",
+        "obstacle" => node.Node?.Status.Obstacle ?? "none",
         "whole" => node.IsWhole ? "yes" : "no",
         "stopped" => node.HasStopped ? "yes" : "no",
         "serving" => node.IsServing ? "yes" : "no",

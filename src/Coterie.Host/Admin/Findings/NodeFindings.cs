@@ -164,7 +164,7 @@ internal static class NodeFindings
             {
                 Kind = FindingKinds.NotServing,
                 Effect = $"Clients cannot connect to {member.Name}",
-                Cause = report.JoinObstacle ?? "it is starting or stopping",
+                Cause = report.JoinObstacle ?? $"it is {report.ServiceDescription ?? "starting or stopping"}",
                 Next = $"If that lasts, start the nodes that are down, and read its log{Deployment.Named(report.RunBy).Log}.",
             };
         }

@@ -58,6 +58,12 @@ public sealed record StatusReport(
     /// <summary>The reporting node's service manager: "dev", "systemd" or "kubernetes". Null if it is unknown.</summary>
     public string? RunBy { get; init; }
 
+    /// <summary>"starting", "serving", "sick", "leaving", "held", "draining" or "stopping". Null from versions up to 0.12.0.</summary>
+    public string? ServiceState { get; init; }
+
+    /// <summary><see cref="ServiceState"/> and its reason, as they follow "this node is". Null from versions up to 0.12.0.</summary>
+    public string? ServiceDescription { get; init; }
+
     /// <summary>Whether the node takes requests, even if it sees no majority. False from versions up to 0.11.0.</summary>
     public bool TakesRequests { get; init; }
 

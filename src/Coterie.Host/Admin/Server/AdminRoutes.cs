@@ -15,6 +15,7 @@ using Coterie.Host.Network;
 using Coterie.Host.Network.Tls;
 using Coterie.Model.Metadata;
 using Coterie.Node;
+using Coterie.Server;
 using Coterie.Storage;
 using Microsoft.AspNetCore.Http;
 
@@ -96,14 +97,16 @@ internal static class AdminRoutes
 
     private static async Task<StatusReport> StatusAsync(CoterieNode node, IStorageEngine engine, TimeProvider time, long started, CancellationToken gone)
     {
+        var status = node.Status;
         var report = ClusterReports.Status(
-            node.Metadata, LivenessOf(node), node.Id, Environment.ProcessId, node.IsServing, time.GetElapsedTime(started), engine.ApproximateBytes(),
-            node.HintsWaiting, time.GetUtcNow());
+            node.Metadata, LivenessOf(node), node.Id, Environment.ProcessId, status.TakesRequests, time.GetElapsedTime(started),
+            engine.ApproximateBytes(), node.HintsWaiting, time.GetUtcNow());
         return report with
         {
-            Ready = report.Ready && !node.RefusesClients,
-            Serving = node.IsServing,
-            TakesRequests = node.IsServing && !node.RefusesClients,
+            ServiceState = status.Name,
+            ServiceDescription = status.Description,
+            Serving = status.IsUp,
+            TakesRequests = status.TakesRequests,
             ConnectFailures = ConnectFailureReport.Of(node.Messenger?.Peers() ?? []),
             RecoversVotes = node.RecoversVotes,
             Tables = ClusterReports.Tables(node.Metadata, node.Repair?.Pairs() ?? [], time.GetUtcNow()),
@@ -112,8 +115,8 @@ internal static class AdminRoutes
             HeldSweeps = [.. node.HeldSweeps.Select(HeldSweepReport.Of)],
             Incomplete = node.Incomplete ?? 0,
             Moving = ClusterReports.Moving(node.Metadata, await ProgressAsync(node, gone)),
-            JoinObstacle = node.JoinObstacle,
-            OldDisk = node.OldStore is not null,
+            JoinObstacle = status.Obstacle,
+            OldDisk = status.State == ServiceState.Held,
             Sickness = node.Sickness.Names(),
             IsDiskTooSlow = node.IsDiskTooSlow,
             FloorsAhead = node.Deletes?.Index.FloorsAhead ?? 0,
@@ -187,6 +190,7 @@ internal static class AdminRoutes
     private static AdminAnswer Healthy(CoterieNode node) =>
         node.Watchdog.Problem is { } problem ? AdminAnswer.Text(503, $"stuck: {problem}") : AdminAnswer.Text(200, "ok");
 
+    /// <summary>A node is ready if it takes requests, and a balancer or a rolling restart can also rely on it.</summary>
     private static AdminAnswer Ready(CoterieNode node, HostOptions options, IQueryCollection query)
     {
         var needsMajority = true;
@@ -201,20 +205,14 @@ internal static class AdminRoutes
             return Healthy(node);
         }
 
-        if (!node.IsServing)
+        if (node.Status is { TakesRequests: false } status)
         {
-            return AdminAnswer.Text(503, "not ready: clients are not served yet");
+            return AdminAnswer.Text(503, $"not ready: this node is {status.Description}");
         }
 
         if (options is { NeedsLogin: true, FirstRoleFile: not null } && node.Metadata.Roles.IsEmpty)
         {
             return AdminAnswer.Text(503, "not ready: the first role has not been created yet, so nobody can log in");
-        }
-
-        if (node.RefusesClients)
-        {
-            var state = node.IsDeparting ? "leaving" : $"sick ({node.Sickness.Describe()})";
-            return AdminAnswer.Text(503, $"not ready: this node is {state}");
         }
 
         if (node.Incomplete is > 0 and var incomplete)

@@ -227,7 +227,7 @@ internal sealed class RequestDispatcher : IRequestDispatcher
     /// <param name="plan">Null for a BATCH message, or a statement that needs newer metadata.</param>
     private void RefuseIfUnable(ClientRequest request, Plan? plan)
     {
-        if (_services.Refusal is { } refusal && (plan is null or SchemaPlan or AccessPlan || RoleLimiters.IsLimited(plan)))
+        if (_services.Status().Refusal is { } refusal && (plan is null or SchemaPlan or AccessPlan || RoleLimiters.IsLimited(plan)))
         {
             // The Node.js driver repeats only idempotent statements after IsBootstrapping. Some other drivers give up after Unavailable.
             var isNodeJs = request.Session.StartupOptions.GetValueOrDefault("DRIVER_NAME", "").Contains("Node.js", StringComparison.Ordinal);
