@@ -101,7 +101,10 @@ internal sealed class MetadataProposer(
     {
         var metadata = log.Current;
         var (epoch, voters, quorum) = Electorate.Of(metadata, change);
-        var proposer = new Proposer(self, voters.Length, quorum, entry, _tried.Epoch == epoch ? _tried.Round : 0);
+        var proposer = new Proposer(self, voters.Length, quorum, entry, _tried.Epoch == epoch ? _tried.Round : 0)
+        {
+            NeedsUnanimity = change is TakeOver,
+        };
         var decision = new EpochDecision(new VotersByIdentity(io.Messenger, metadata), epoch, voters, proposer, awaited.Offer);
         ReadOnlyMemory<byte>? decided;
         try

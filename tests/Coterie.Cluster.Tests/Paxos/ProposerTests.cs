@@ -30,6 +30,20 @@ public sealed class ProposerTests
         Assert.Equal([33], proposer.Value.ToArray());
     }
 
+    [Theory]
+    [InlineData(true, 33)]
+    [InlineData(false, 1)]
+    public void Where_all_must_agree_a_value_is_adopted_only_if_all_report_it(bool isReportedByAll, byte proposed)
+    {
+        var proposer = new Proposer(TestNodes.Id(5), 2, 2, Own, 0) { NeedsUnanimity = true };
+        proposer.Begin();
+        var reporting = Promise(proposer) with { Accepted = new Ballot(3, TestNodes.Id(8)), Value = new byte[] { 33 } };
+        proposer.OnPrepareReply(0, isReportedByAll ? reporting : Promise(proposer));
+
+        Assert.Equal(ProposerOutput.SendAccept, proposer.OnPrepareReply(1, reporting));
+        Assert.Equal([proposed], proposer.Value.ToArray());
+    }
+
     [Fact]
     public void An_acceptor_that_answers_twice_counts_once()
     {

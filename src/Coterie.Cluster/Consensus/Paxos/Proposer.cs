@@ -19,6 +19,7 @@ public sealed class Proposer
     private Phase _phase;
     private Ballot _highestAccepted;
     private long _highestRound;
+    private bool _hasEmptyPromise;
 
     /// <param name="quorum">How many acceptors must agree. Any two quorums must intersect, so this is a majority.</param>
     /// <param name="value">The value that this proposer wants chosen.</param>
@@ -47,14 +48,20 @@ public sealed class Proposer
         No,
     }
 
+    /// <summary>
+    /// Whether a value is chosen only if every acceptor still reports it. One promise without a value then frees the proposer to use its
+    /// own. Without that, a value that some have accepted and another refuses would be proposed for ever.
+    /// </summary>
+    public bool NeedsUnanimity { get; init; }
+
     /// <summary>The ballot of the current attempt.</summary>
     /// <remarks>Invariant: each attempt has a higher round than every ballot that this proposer has used or seen.</remarks>
     public Ballot Ballot { get; private set; }
 
     /// <summary>The value proposed in phase 2, and finally the decided value.</summary>
     /// <remarks>
-    /// Invariant: it is the value with the highest ballot among this attempt's promises, or the proposer's own if they report none. It does
-    /// not change in phase 2, so a ballot has one value.
+    /// Invariant: it is the value with the highest ballot among this attempt's promises, or the proposer's own if they report none (but see
+    /// <see cref="NeedsUnanimity"/>). It does not change in phase 2, so a ballot has one value.
     /// </remarks>
     public ReadOnlyMemory<byte> Value { get; private set; }
 
@@ -68,7 +75,7 @@ public sealed class Proposer
         _highestRound++;
         Ballot = new Ballot(_highestRound, _self);
         Value = _own;
-        _highestAccepted = Ballot.None;
+        (_highestAccepted, _hasEmptyPromise) = (Ballot.None, false);
         _phase = Phase.Preparing;
         Array.Clear(_answers);
         return ProposerOutput.SendPrepare;
@@ -93,6 +100,7 @@ public sealed class Proposer
         }
 
         _answers[acceptor] = Answer.Yes;
+        _hasEmptyPromise |= reply.Accepted == Ballot.None;
         if (reply.Accepted > _highestAccepted)
         {
             _highestAccepted = reply.Accepted;
@@ -104,6 +112,7 @@ public sealed class Proposer
             return ProposerOutput.None;
         }
 
+        Value = NeedsUnanimity && _hasEmptyPromise ? _own : Value;
         _phase = Phase.Accepting;
         Array.Clear(_answers);
         return ProposerOutput.SendAccept;
