@@ -104,6 +104,14 @@ public readonly record struct DeletionRules
     /// <summary>The floor (oldest accepted mutation creation time) that both replicas set when a repair exchange begins.</summary>
     public CreationTime FloorOf(CreationTime begun) => new(Math.Max(0, begun.Milliseconds - AgeMaxMilliseconds));
 
+    /// <summary>
+    /// The floor that all replicas had when this horizon arose, at least. It exceeds <see cref="FloorOf"/> if the grace period has been
+    /// raised since. It is never above the floor of the shortest grace period, whatever clock has set the horizon.
+    /// </summary>
+    public CreationTime FloorAbove(CreationTime horizon, CreationTime begun) => horizon == default
+        ? default
+        : new(Math.Min(horizon.Milliseconds + (2 * _skewMaxMilliseconds), Early.FloorOf(begun).Milliseconds));
+
     /// <summary>Returns the cut that a finished repair exchange gives its two replicas: the time up to which both have the same deletions. The time is rounded
     /// down to coarse steps, so that sweeps run less often. A sweep also reads rows that are too recent to remove, so sweeping after every exchange would read
     /// an expiring row many times.</summary>

@@ -64,6 +64,12 @@ public sealed class ExchangeLedger
                 state = Learn(state, theirCuts, theirHorizon);
             }
 
+            // A new or refilled replica has the horizon without its floor. In tables that sweep early, the horizon itself refuses writes.
+            if (!deletes.Rules.SweepsBeforeGrace)
+            {
+                state = state.WithFloorAtLeast(deletes.Rules.FloorAbove(state.Deletes.Horizon, begun));
+            }
+
             durable = _index.Publish(entry, state);
             deletes.RaiseFloor(state.Floor);
             entry.Begun[peer] = new BegunExchange(begun, state.Deletes.Cuts, WriteTimeoutElapsed || group.Joining.Contains(_self), isHeld);
