@@ -148,7 +148,7 @@ internal sealed class MetadataCatchUp(
             {
                 var wanted = log.Current.Epoch.Next;
                 var reply = await ask(MetadataMessages.JustEpoch(wanted), cancellationToken);
-                if (reply.Status != ReplyStatus.Ok)
+                if (reply is not ({ Status: ReplyStatus.Ok } or { Status: ReplyStatus.Failed, Body.Length: > 0 }))
                 {
                     return false;
                 }
@@ -186,7 +186,8 @@ internal sealed class MetadataCatchUp(
 
                 if (entries.Count == 0 || log.Current.Epoch >= theirs)
                 {
-                    return log.Current.Epoch >= theirs && theirs >= applied;
+                    // A voter that refuses has outdated votes. Its entries are valid, but its epoch confirms nothing.
+                    return reply.Status == ReplyStatus.Ok && log.Current.Epoch >= theirs && theirs >= applied;
                 }
             }
         }

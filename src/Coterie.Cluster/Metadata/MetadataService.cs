@@ -83,7 +83,7 @@ public sealed class MetadataService : IMetadataView, IMetadataChanger, IEpochGat
     public bool IsReplaced => _recovery.IsReplaced(_self.Id, _log.Current);
 
     /// <summary>Whether this node has resumed an identity without binding its address, so that the earlier process may still run.</summary>
-    public bool MustFencePredecessor => !HasRecoveredVotes && Current.FormatLevel >= MemberName.Since
+    public bool MustFencePredecessor => _recovery.HasLostStore && Current.FormatLevel >= MemberName.Since
         && Current.Nodes.GetValueOrDefault(_self.Id) is { } known && !known.PeerAddress.Equals(_self.ListeningAddress);
 
     /// <summary>Whether this process has recorded that it replaces the member's earlier one, which can then do no more harm.</summary>
@@ -127,6 +127,9 @@ public sealed class MetadataService : IMetadataView, IMetadataChanger, IEpochGat
 
     /// <summary>Call before a node that lost its store resumes its id. The node then abstains from epochs in which it may already have voted.</summary>
     public static Task ForgetAsync(IMetadataStore store) => VoterRecovery.BeginAsync(store);
+
+    /// <summary>Like <see cref="ForgetAsync"/>, for an earlier copy of a store. Call it before this service is created.</summary>
+    public static Task MarkVotesOutdatedAsync(IMetadataStore store) => VoterRecovery.BeginOutdatedAsync(store);
 
     /// <summary>
     /// Whether this node sees most of its data centre, which is one of several. Without most voters, it then still says that something
@@ -323,7 +326,7 @@ public sealed class MetadataService : IMetadataView, IMetadataChanger, IEpochGat
         }
 
         // A named member's recorded address may change before the entry is decided, so the entry itself compares the two.
-        var mayFence = MustFencePredecessor || _log.Current.Nodes.GetValueOrDefault(_self.Id)?.Name is not null;
+        var mayFence = MustFencePredecessor || (_recovery.HasLostStore && _log.Current.Nodes.GetValueOrDefault(_self.Id)?.Name is not null);
         var loss = new LoseVotes(_self.Id, mayFence ? _self.ListeningAddress : null);
         if (await DecidedAtAsync(loss) is { } lost)
         {

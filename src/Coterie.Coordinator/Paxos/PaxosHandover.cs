@@ -74,7 +74,7 @@ public sealed class PaxosHandover(
     private async Task<bool> FinishAsync(NodeId node, ReadOnlyMemory<byte> partition)
     {
         var reply = await cluster.Messenger.AskAsync(node, Verb.PartitionRecall, partition.Span, MaxWait, Stopping);
-        if (reply.Status != ReplyStatus.Ok)
+        if (reply.Status is not (ReplyStatus.Ok or ReplyStatus.Incomplete))
         {
             return false;
         }

@@ -7,8 +7,8 @@ using Coterie.Model.Wire;
 namespace Coterie.Node.Runtime;
 
 /// <summary>
-/// Fetches the tables' timestamp ceilings from the other members, for a node that has lost its store. Repair exchanges also bring the
-/// ceilings, but too late: the node acknowledges writes long before they have run.
+/// Fetches the tables' timestamp ceilings from the other members, for a node whose store is lost or has gone back. Repair exchanges also
+/// bring the ceilings, but too late: the node acknowledges writes long before they have run.
 /// </summary>
 internal static class LostCeilings
 {

@@ -6,14 +6,19 @@ using Coterie.Replica.Paxos;
 namespace Coterie.Node.Runtime;
 
 /// <summary>
-/// Loads the node's identity, and records the loss of its latest writes or its whole store. A loss is made durable before anything can rely
-/// on the lost data. See docs/decisions/0007-complete-or-incomplete.md.
+/// Loads the node's identity, and records what it has lost: its latest unsynced writes, its whole store, or everything since the copy that
+/// an accepted old store is. A loss is made durable before anything can rely on the lost data.
+/// See docs/decisions/0007-complete-or-incomplete.md.
 /// </summary>
 internal sealed class StoreLossRecovery(NodeContext node)
 {
     private bool _mayHaveLostWrites;
 
     private long Now => node.Time.GetUtcNow().ToUnixTimeMilliseconds();
+
+    private bool AcceptsOldStore => node.Options.AcceptsOldDisk && node.Store.History.FoundOldBy is not null;
+
+    private EngineMetadataStore Votes => new(node.Engine, node.Writer, (level, _) => node.Engine.RaiseFormatAsync(level).AsTask());
 
     /// <summary>Records this start. Returns the stored node id, or generates and stores a new one.</summary>
     /// <exception cref="IOException">The new id could not be made durable.</exception>
@@ -23,6 +28,12 @@ internal sealed class StoreLossRecovery(NodeContext node)
         {
             _mayHaveLostWrites = node.Parts.MayHaveLostWrites;
             await node.Store.StartAsync(node.Parts.Ids, isNew: false);
+            if (AcceptsOldStore)
+            {
+                // The metadata service reads this when it is created, which is before the other losses can be recorded.
+                await MetadataService.MarkVotesOutdatedAsync(Votes);
+            }
+
             return known;
         }
 
@@ -38,7 +49,7 @@ internal sealed class StoreLossRecovery(NodeContext node)
     /// </summary>
     public async Task RecordLostWritesAsync(Horizons deletes)
     {
-        var acceptsOldStore = node.Options.AcceptsOldDisk && node.Store.History.FoundOldBy is not null;
+        var acceptsOldStore = AcceptsOldStore;
         if (!_mayHaveLostWrites && !acceptsOldStore)
         {
             return;
@@ -46,7 +57,9 @@ internal sealed class StoreLossRecovery(NodeContext node)
 
         var paxos = new PaxosAmnesia(node.Engine, node.Writer, deletes.LastLoss);
         await deletes.RecordDataLossAsync(Now);
-        if (!paxos.IsLost)
+
+        // Each loss counts as one of Paxos state too. But that state is synced in every mode, so a crash has lost none of it.
+        if (!paxos.IsLost && !acceptsOldStore)
         {
             await paxos.MarkRecoveredAsync(deletes.LastLoss);
         }
@@ -74,7 +87,7 @@ internal sealed class StoreLossRecovery(NodeContext node)
     public async Task AdoptIdentityAsync(NodeId member)
     {
         node.Log.StoreLost(member);
-        await MetadataService.ForgetAsync(new EngineMetadataStore(node.Engine, node.Writer, (level, _) => node.Engine.RaiseFormatAsync(level).AsTask()));
+        await MetadataService.ForgetAsync(Votes);
         await Horizons.RecordStoreLossAsync(node.Engine, node.Writer, Now);
         await node.State.SetNodeIdAsync(member);
     }

@@ -5,8 +5,10 @@ using Coterie.Storage.Writer;
 
 namespace Coterie.Replica.Paxos;
 
-/// <summary>Tracks whether this replica has lost its Paxos state. The state is lost with the store, until <see cref="PaxosRecovery"/> recovers it. Losing only
-/// the latest writes does not affect the state, since promises and accepts are synced in every mode.</summary>
+/// <summary>
+/// Tracks whether this replica has lost Paxos state: all of it with its store, or the later part if an old store was accepted. That lasts
+/// until <see cref="PaxosRecovery"/> recovers it. Losing only the latest writes loses none, since promises and accepts are always synced.
+/// </summary>
 public sealed class PaxosAmnesia
 {
     private static readonly byte[] Key = "r"u8.ToArray();

@@ -61,7 +61,7 @@ public sealed class PaxosHandler : IRequestHandler
     public void Evict(KeyRange range) => States.Evict(range);
 
     /// <summary>Whether this replica has lost the partition's Paxos state and must fetch it from the other replicas.</summary>
-    internal bool MustRecall(Partition partition) => partition.IsUnknown && Parts.Memory.IsLost;
+    internal bool MustRecall(Partition partition) => Parts.Memory.IsLost && !partition.IsRecalled;
 
     /// <summary>Asks <see cref="WriteRule"/> about a proposal's mutation.</summary>
     internal WriteVerdict Judge(in MutationReader mutation, in RowOrigin origin) => WriteRule.Decide(
@@ -122,9 +122,10 @@ public sealed class PaxosHandler : IRequestHandler
         foreach (var (node, one) in others.Zip(asked))
         {
             var reply = await one;
-            if (reply.Status == ReplyStatus.Ok)
+            if (reply.Status is ReplyStatus.Ok or ReplyStatus.Incomplete)
             {
-                states.Add(new RecalledState(PartitionOrders.Read(reply.Body), Parts.IsFar(node), group.Joining.Contains(node)));
+                var mayLack = reply.Status == ReplyStatus.Incomplete || group.Joining.Contains(node);
+                states.Add(new RecalledState(PartitionOrders.Read(reply.Body), Parts.IsFar(node), mayLack));
             }
         }
 

@@ -12,7 +12,7 @@ public sealed class PaxosRecoveryHandler(PaxosHandler handler, PaxosParts parts)
     public void Handle(in Request request)
     {
         Work work = request.Verb == Verb.PartitionRecall
-            ? new Recollection(handler.States, handler.States.Rent(PartitionStates.KeyOf(request.Body)), parts, request.Reply)
+            ? new Recollection(handler, handler.States.Rent(PartitionStates.KeyOf(request.Body)), parts, request.Reply)
             : new Listing(handler.States, request.From, request.Body.ToArray(), parts, request.Reply);
         work.Start();
     }
@@ -47,18 +47,23 @@ public sealed class PaxosRecoveryHandler(PaxosHandler handler, PaxosParts parts)
         protected virtual void End(ReplyStatus status, ReadOnlySpan<byte> answer) => reply.Send(status, answer);
     }
 
-    private sealed class Recollection(PartitionStates states, Partition partition, PaxosParts parts, ReplyTo reply) : Work(parts, reply)
+    /// <summary>Returns a partition's state, as <see cref="ReplyStatus.Incomplete"/> if it has yet to be recovered here.</summary>
+    private sealed class Recollection(PaxosHandler handler, Partition partition, PaxosParts parts, ReplyTo reply) : Work(parts, reply)
     {
+        private bool _isIncomplete;
+
         protected override byte[] Answer()
         {
-            states.TryLoad(partition, cachedOnly: false);
+            // Ask before the state is read, since the recovery may end in between.
+            _isIncomplete = handler.MustRecall(partition);
+            handler.States.TryLoad(partition, cachedOnly: false);
             return partition.State.ToBytes();
         }
 
         protected override void End(ReplyStatus status, ReadOnlySpan<byte> answer)
         {
-            states.Return(partition);
-            base.End(status, answer);
+            handler.States.Return(partition);
+            base.End(status == ReplyStatus.Ok && _isIncomplete ? ReplyStatus.Incomplete : status, answer);
         }
     }
 

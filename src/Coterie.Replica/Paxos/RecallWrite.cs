@@ -6,7 +6,7 @@ using Coterie.Storage.Writer;
 namespace Coterie.Replica.Paxos;
 
 /// <summary>
-/// Stores a partition's Paxos state as recovered from other replicas, unless this replica has gained state for it meanwhile. Also writes
+/// Adds a partition's Paxos state as recovered from other replicas to what this replica has, unless it was recovered meanwhile. Also writes
 /// the last proposals' rows, which may have been committed after this replica recovered its data.
 /// </summary>
 internal sealed class RecallWrite(PaxosHandler owner, Partition partition, PartitionOrders recalled) : AwaitedWrite
@@ -17,7 +17,7 @@ internal sealed class RecallWrite(PaxosHandler owner, Partition partition, Parti
 
     public override void AppendTo(StorageBatch batch)
     {
-        _state = partition.IsUnknown ? recalled : partition.State;
+        _state = partition.IsRecalled ? partition.State : partition.IsUnknown ? recalled : partition.State.Merged(recalled);
         foreach (var proposal in new[] { _state.Global.Committed, _state.Local?.Committed }.OfType<Proposal>())
         {
             owner.AddRows(batch, proposal, wasAccepted: false);
@@ -31,6 +31,7 @@ internal sealed class RecallWrite(PaxosHandler owner, Partition partition, Parti
     public override void Completed(WriteResult result)
     {
         owner.States.CompleteWrite(partition, _state, result == WriteResult.Durable);
+        partition.IsRecalled |= result == WriteResult.Durable;
         base.Completed(result);
     }
 }

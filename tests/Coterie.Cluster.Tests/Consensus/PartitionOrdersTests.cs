@@ -120,7 +120,8 @@ public sealed class PartitionOrdersTests
     {
         var near = Accepted(Separate, 11, Of(0, 12, isLocal: true));
         var far = Separate.Commit(Of(0, 30, isLocal: true)).Commit(Of(0, 20, isLocal: false));
-        var orders = RecalledState.Combine([new(near, IsFar: false, IsJoining: false), new(far, IsFar: true, IsJoining: false)], true);
+        var orders = RecalledState.Combine(
+            [new(near, IsFar: false, MayLackFastBallot: false), new(far, IsFar: true, MayLackFastBallot: false)], true);
 
         Assert.Equal((0, 12), (orders.Local!.CommittedStamp, orders.Local.Pending?.Stamp));
         Assert.Equal(20, orders.Global.CommittedStamp);

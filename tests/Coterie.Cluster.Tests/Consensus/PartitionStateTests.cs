@@ -20,6 +20,33 @@ public sealed class PartitionStateTests
         Assert.True(state.Accept(At(10), Proposals.Of(3, 5)).IsGranted);
     }
 
+    /// <summary>The arguments are the rounds of the pending proposals' ballots, or 0 for none.</summary>
+    [Theory]
+    [InlineData(10, 0, 10)]
+    [InlineData(0, 10, 10)]
+    [InlineData(12, 10, 12)]
+    [InlineData(10, 12, 12)]
+    [InlineData(10, 13, 10)]
+    [InlineData(13, 10, 10)]
+    [InlineData(0, 11, 11)]
+    [InlineData(11, 13, 11)]
+    public void An_outdated_state_gets_the_pending_proposal_that_a_proposer_would_choose(long own, long recalled, long kept)
+    {
+        var merged = With(own).Merged(With(recalled));
+        Assert.Equal((At(kept), At(Math.Max(own, recalled))), (merged.Next.Accepted, merged.Next.Promised));
+
+        static PartitionState With(long round) => round == 0 ? PartitionState.Initial : Accepted(At(round), Proposals.Of(0, 3));
+    }
+
+    [Fact]
+    public void A_merge_keeps_the_later_commit_and_the_higher_promise_from_either_side()
+    {
+        var (behind, ahead) = (Accepted(At(10), Proposals.Of(0, 3)), PartitionState.Initial.Commit(Proposals.Of(3, 5)));
+        Assert.All(
+            [behind.Merged(ahead), ahead.Merged(behind)],
+            static merged => Assert.Equal((5, false, At(10)), (merged.CommittedStamp, merged.HasPending, merged.Next.Promised)));
+    }
+
     [Fact]
     public void A_promise_survives_a_commit()
     {

@@ -102,6 +102,18 @@ public sealed record PartitionOrders(PartitionState Global, PartitionState? Loca
             : own;
     }
 
+    /// <inheritdoc cref="PartitionState.Merged"/>
+    public PartitionOrders Merged(PartitionOrders recalled)
+    {
+        if (!AreSeparate && !recalled.AreSeparate)
+        {
+            return new PartitionOrders(Global.Merged(recalled.Global));
+        }
+
+        var (own, other) = (Separated(), recalled.Separated());
+        return new PartitionOrders(own.Global.Merged(other.Global), own.Local!.Merged(other.Local!));
+    }
+
     /// <inheritdoc cref="PartitionState.HasCommitted"/>
     public bool HasCommitted(Guid id) => Global.HasCommitted(id) || Local?.HasCommitted(id) == true;
 

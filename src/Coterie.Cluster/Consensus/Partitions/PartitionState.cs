@@ -149,6 +149,23 @@ public sealed record PartitionState(AcceptorState Next, Proposal? Committed, Imm
             : recalled;
     }
 
+    /// <summary>
+    /// Brings a state that may be outdated up to one that was <see cref="Recovered"/>: the later commit, the higher promise, and the pending
+    /// proposal that a proposer would choose. It keeps what only this replica knows, which with one copy is everything.
+    /// </summary>
+    public PartitionState Merged(PartitionState recalled)
+    {
+        var isRecalledLater = recalled.CommittedStamp == CommittedStamp
+            ? Rank(recalled).CompareTo(Rank(this)) > 0
+            : recalled.CommittedStamp > CommittedStamp;
+        return isRecalledLater ? recalled.Absorbing(this) : Absorbing(recalled);
+
+        // An ordinary ballot comes before any fast one. A replica accepts only one fast ballot after a commit, so its own one stays.
+        static (int, Ballot) Rank(PartitionState state) => !state.HasPending ? (0, Ballot.None)
+            : FastBallots.IsFast(state.Next.Accepted) ? (1, Ballot.None)
+            : (2, state.Next.Accepted);
+    }
+
     /// <summary>Whether the proposal is among the recent commits known here.</summary>
     public bool HasCommitted(Guid id)
     {

@@ -2,8 +2,10 @@ namespace Coterie.Cluster.Consensus.Partitions;
 
 /// <summary>The Paxos state for a partition that another replica has reported to a replica which has lost its own state.</summary>
 /// <param name="IsFar">Whether the two replicas are in different data centres.</param>
-/// <param name="IsJoining">Whether the reporting node is only a future replica of the partition.</param>
-public readonly record struct RecalledState(PartitionOrders Orders, bool IsFar, bool IsJoining)
+/// <param name="MayLackFastBallot">
+/// Whether the reporting node may lack a proposal that all replicas have accepted: it is only a future replica, or has lost its state too.
+/// </param>
+public readonly record struct RecalledState(PartitionOrders Orders, bool IsFar, bool MayLackFastBallot)
 {
     /// <summary>Rebuilds the lost state: the global order from all other replicas, and the local one from those nearby.</summary>
     /// <param name="areSeparate">Whether this replica keeps an order for each level.</param>
@@ -21,6 +23,6 @@ public readonly record struct RecalledState(PartitionOrders Orders, bool IsFar, 
 
     private static PartitionState Recover(IReadOnlyList<RecalledState> voters, Func<PartitionOrders, PartitionState> order) =>
         PartitionState.Recovered(
-            [.. voters.OrderBy(static voter => voter.IsJoining).Select(voter => order(voter.Orders))],
-            present: voters.Count(static voter => !voter.IsJoining));
+            [.. voters.OrderBy(static voter => voter.MayLackFastBallot).Select(voter => order(voter.Orders))],
+            present: voters.Count(static voter => !voter.MayLackFastBallot));
 }

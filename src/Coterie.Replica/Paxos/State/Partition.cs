@@ -43,6 +43,12 @@ internal sealed class Partition(UInt128 name, byte[] key)
     /// <summary>True if no state is stored: this replica has had no Paxos request for the partition, or lost the state.</summary>
     public bool IsUnknown => ReferenceEquals(_state, PartitionOrders.Initial);
 
+    /// <summary>
+    /// Whether the other replicas' state was added since this object was loaded. It matters only while the replica recovers its Paxos
+    /// state: a stored state does not show that, since it may come from an earlier copy of the store.
+    /// </summary>
+    public bool IsRecalled { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
     /// <summary>The state after the last write that succeeded. The rows of its commits are readable.</summary>
     /// <remarks>
     /// Invariant: a promise or an acceptance is confirmed to its proposer only after it is here, synced. A commit may be here unsynced.
