@@ -1,5 +1,6 @@
 using System.Text;
 using Coterie.Clients.Schema;
+using Microsoft.Extensions.Logging;
 
 namespace Coterie.Clients.Tests;
 
@@ -62,7 +63,11 @@ public sealed class SchemaMigratorTests(Database database)
 
     [Theory]
     [InlineData("CREATE TABEL", "line 1 failed")]
-    [InlineData("{0}USE other", "line 3 is not a CQL statement")]
+    [InlineData("-- A table\nCREATE TABLE t (\n  id int PRIMARY KEY,\n  a int b int)", "line 2 failed: line 4:8 ")]
+    [InlineData("{0}USE other", "line 3 is a USE of another keyspace")]
+    [InlineData("{0}DESCRIBE TABLES", "line 3 is a DESCRIBE statement")]
+    [InlineData("-- up: a table\n{0}-- down: no table\nDROP TABLE t", "the comment in line 4 may begin a part that undoes")]
+    [InlineData("\uFEFF-- A row\nINSERT INTO t (a) VALUES ('a);", "a string, comment or batch from line 2 on is not closed")]
     [InlineData("{0}CONSISTENCY ALL;", "line 3 is not a CQL statement")]
     [InlineData("{0}INSERT INTO t (a) VALUES ('a);", "a string, comment or batch from line 3 on is not closed")]
     [InlineData("{0}/* DROP TABLE t;", "a string, comment or batch from line 3 on is not closed")]
@@ -105,6 +110,12 @@ public sealed class SchemaMigratorTests(Database database)
     [Theory]
     [InlineData("000001_users.up.cql", "000001_users.down.cql")]
     [InlineData("1_users.cql", "1_users.DOWN.cql")]
+    [InlineData("1_users_up.cql", "1_users_down.cql")]
+    [InlineData("1_users.cql", "1_users-rollback.cql")]
+    [InlineData("1_users.up.cql", "1_drop_users.down.cql")]
+    [InlineData("1_rollback_log.up.cql", "1_rollback_log.down.cql")]
+    [InlineData("001.do.users.cql", "001.undo.users.cql")]
+    [InlineData("1_users/up.cql", "1_users/down.cql")]
     [InlineData("V1_1__users.cql", "U1.1__drop_users.cql")]
     [InlineData("App.Schema.V1__users.cql", "App.Schema.U1__users.cql")]
     public async Task An_undo_script_is_left_out_if_the_script_that_it_undoes_is_there(string forward, string undo)
@@ -115,6 +126,83 @@ public sealed class SchemaMigratorTests(Database database)
 
         Assert.Equal([forward], await ApplyAsync(new(undo, $"DROP TABLE {_table}"), create));
         Assert.Equal(1, await Db.QueryFirstOrDefaultAsync<long>($"SELECT n FROM {new CqlName(_table)}"));
+    }
+
+    [Theory]
+    [InlineData("1_scale_up.cql", "2_scale_down.cql")]
+    [InlineData("20300101_orders.cql", "20300101_count_down.cql")]
+    [InlineData("1_mark.cql", "1_markdown.cql")]
+    [InlineData("1_up.cql", "1.1_down.cql")]
+    [InlineData("orders", "orders_rollback")]
+    public void A_name_that_only_resembles_that_of_an_undo_script_is_not_one(string first, string second) =>
+        Assert.False(new ScriptNames([first, second]).IsUndo(second));
+
+    [Theory]
+    [InlineData("-- description: a count\n-- authoredAt: 1\n-- up:\n\nADD;\n\n-- down:\n\nUNDO;", 1)]
+    [InlineData("-- up:\r\n-- stage: 1\r\nADD\r\n-- stage: 2\r\nADD\r\n-- down: both\r\n-- stage: 1\r\nUNDO", 2)]
+    [InlineData("\uFEFF-- +goose Up\n-- +goose StatementBegin\nADD;\n  --+goose down\nUNDO; USE other; '", 1)]
+    [InlineData("-- migrate:up\nADD;\n-- migrate:down transaction:false\nUNDO;\n-- migrate:up\nADD;\n-- migrate:down\nUNDO", 2)]
+    [InlineData("-- Up Migration\nADD;\n-- Down Migration\nUNDO;", 1)]
+    [InlineData("ADD;\n-- +migrate Down\nUNDO;", 1)]
+    [InlineData("ADD;\n-- down: for maintenance on Sundays\nADD;", 2)]
+    [InlineData("ADD; /*\n-- down:\n*/ ADD;", 2)]
+    [InlineData("CREATE TYPE NAME (\n  -- up: votes for\n  up int,\n  -- down:\n  down int);\nADD;", 1)]
+    public async Task The_part_of_a_script_that_undoes_it_is_left_out(string text, long added)
+    {
+        var add = $"UPDATE {_table} SET n = n + 1 WHERE id = 1";
+        text = text.Replace("ADD", add).Replace("UNDO", $"TRUNCATE {_table}").Replace("NAME", _table);
+
+        await ApplyAsync(Create, new("count", text));
+
+        Assert.Equal(added, await Db.QueryFirstOrDefaultAsync<long>($"SELECT n FROM {new CqlName(_table)}"));
+    }
+
+    /// <summary>Version 0.12.0 of the client records the checksum of both parts, and its instances may run beside newer ones.</summary>
+    [Fact]
+    public void The_checksum_includes_the_part_that_undoes_the_script() => Assert.Equal(
+        Convert.ToHexStringLower(System.Security.Cryptography.SHA256.HashData("TRUNCATE a;TRUNCATE b"u8)),
+        new ParsedScript("-- up:\nTRUNCATE a;\n-- down:\nTRUNCATE b;", "k").Checksum);
+
+    [Theory]
+    [InlineData("'SimpleStrategy'};\nCONSISTENCY ALL", "line 3 is not a CQL statement")]
+    [InlineData("'NoStrategy'}", "line 2 failed: Replication strategy class")]
+    public async Task A_script_that_cannot_create_its_keyspace_names_the_cause(string rest, string reason)
+    {
+        var options = database.Options();
+        options.Keyspace = _table;
+        await using var db = new CoterieClient(options);
+        var script = new SchemaScript("first", $"\nCREATE KEYSPACE {_table} WITH replication = {{'class': {rest}");
+
+        var error = await Assert.ThrowsAsync<SchemaScriptException>(() => new SchemaMigrator(db).ApplyAsync([script]));
+
+        Assert.Contains($"first was not applied, because {reason}", error.Message);
+    }
+
+    [Fact]
+    public async Task The_log_names_what_is_passed_over()
+    {
+        var (folder, log, options) = (Directory.CreateTempSubdirectory(), new HeardLog(), database.Options());
+        options.Logging = log;
+        await using var db = new CoterieClient(options);
+        try
+        {
+            folder.CreateSubdirectory("v2");
+            foreach (var name in new[] { "1_a_down.cql", "2_b.sql", "v2/3_c.cql", "README.md" })
+            {
+                await File.WriteAllTextAsync(Path.Combine(folder.FullName, name), "DROP TABLE missing");
+            }
+
+            await File.WriteAllTextAsync(Path.Combine(folder.FullName, "1_a_up.cql"), $"{Create.Text}-- down:\nDROP TABLE missing");
+            await new SchemaMigrator(db, $"{_table}_log").ApplyAsync(SchemaScript.FromDirectory(folder.FullName));
+        }
+        finally
+        {
+            folder.Delete(recursive: true);
+        }
+
+        Assert.Contains(log.Lines, static line => line is (LogLevel.Warning, var text) && text.EndsWith(": 2_b.sql, v2/3_c.cql"));
+        Assert.Contains(log.Lines, static line => line.Text.EndsWith(": 1_a_down.cql"));
+        Assert.Contains(log.Lines, static line => line.Text.Contains("1_a_up.cql") && line.Text.Contains("line 3"));
     }
 
     /// <summary>
@@ -174,4 +262,23 @@ public sealed class SchemaMigratorTests(Database database)
 
     private async Task<string> ErrorAsync(params SchemaScript[] scripts) =>
         (await Assert.ThrowsAsync<SchemaScriptException>(() => ApplyAsync(scripts))).Message;
+
+    private sealed class HeardLog : ILoggerFactory, ILogger
+    {
+        public System.Collections.Concurrent.ConcurrentQueue<(LogLevel Level, string Text)> Lines { get; } = [];
+
+        public ILogger CreateLogger(string categoryName) => this;
+
+        public bool IsEnabled(LogLevel logLevel) => true;
+
+        public void Log<T>(LogLevel logLevel, EventId eventId, T state, Exception? exception, Func<T, Exception?, string> formatter) =>
+            Lines.Enqueue((logLevel, formatter(state, exception)));
+
+        public IDisposable? BeginScope<T>(T state)
+            where T : notnull => null;
+
+        public void AddProvider(ILoggerProvider provider) => throw new NotSupportedException();
+
+        public void Dispose() => Lines.Clear();
+    }
 }

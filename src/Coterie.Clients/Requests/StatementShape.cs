@@ -81,6 +81,8 @@ internal sealed partial class StatementShape
     /// <summary>Returns a statement's words, literals and signs, without comments and spaces.</summary>
     public static List<Match> TokensOf(string text) => [.. Tokens().Matches(text).Where(static match => !match.Groups["comment"].Success)];
 
+    public static IEnumerable<Match> TokensAndCommentsOf(string text) => Tokens().Matches(text);
+
     [GeneratedRegex("""
         (?<comment> (--|//)[^\r\n]* | /\*.*?(\*/|\z) )
         | (?<literal> ('[^']*'?)+ | \$\$.*?(\$\$|\z) | [0-9a-fA-F]{8}(-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12} | [0-9][\w.]* )

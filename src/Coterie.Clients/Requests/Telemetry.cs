@@ -134,6 +134,15 @@ internal static partial class Telemetry
     [LoggerMessage(13, LogLevel.Warning, "The schema script {Script} is being applied, but {Surprise}")]
     public static partial void SurprisingScript(this ILogger log, string script, string surprise);
 
+    [LoggerMessage(15, LogLevel.Information, "The schema script {Script} is being applied without its undoing part, from line {Line}")]
+    public static partial void UndoPartLeftOut(this ILogger log, string script, int line);
+
+    [LoggerMessage(16, LogLevel.Information, "These schema scripts are not run, because their names say that they undo others: {Scripts}")]
+    public static partial void UndoScriptsLeftOut(this ILogger log, string scripts);
+
+    [LoggerMessage(17, LogLevel.Warning, "These schema scripts are not run, because of their subfolder or their ending: {Scripts}")]
+    public static partial void ScriptsNotRead(this ILogger log, string scripts);
+
     [LoggerMessage(14, LogLevel.Error, "The subscription {Subscription} has parked the stream {Stream} after version {Version}")]
     public static partial void StreamParked(this ILogger log, Exception error, string subscription, string stream, long version);
 

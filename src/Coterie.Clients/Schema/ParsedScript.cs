@@ -12,15 +12,17 @@ internal sealed class ParsedScript(string text, string keyspace)
     private static readonly string[] Operations =
         ["CREATE", "ALTER", "DROP", "TRUNCATE", "GRANT", "REVOKE", "INSERT", "UPDATE", "DELETE", "BATCH", "SELECT"];
 
-    public List<ScriptStatement> Statements { get; } =
-        StatementSplitter.Split(text.TrimStart('\uFEFF')).FindAll(statement => !IsUseOf(keyspace, statement));
+    public ForwardPart Forward => field ??= ForwardPart.Of(text);
+
+    /// <summary>The statements that are run.</summary>
+    public List<ScriptStatement> Statements => field ??= StatementsOf(Forward.Text);
 
     /// <summary>
     /// The checksum of the script's statements. It ignores comments, spaces and the kind of line ends, which editors and version control
-    /// may change.
+    /// may change. It includes the parts that undo the script, as the checksums that earlier clients recorded do.
     /// </summary>
     public string Checksum => field ??= Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(string.Join(
-        ';', Statements.Select(static statement => string.Join(' ', StatementShape.TokensOf(statement.Text)).ReplaceLineEndings("\n"))))));
+        ';', StatementsOf(text).Select(static one => string.Join(' ', StatementShape.TokensOf(one.Text)).ReplaceLineEndings("\n"))))));
 
     /// <summary>
     /// If the first statement creates the default keyspace, that statement with IF NOT EXISTS added; otherwise null. Every instance may run
@@ -32,20 +34,35 @@ internal sealed class ParsedScript(string text, string keyspace)
             ? $"CREATE KEYSPACE IF NOT EXISTS {first[name.Index..]}"
             : null;
 
-    /// <summary>Finds a mistake that would certainly leave the script half applied; null if there is none.</summary>
+    /// <summary>Finds a mistake that would leave the script half applied, or might undo it; null if there is none.</summary>
     public string? FindProblem()
     {
+        if (Forward.IsDoubtful)
+        {
+            return $"the comment in line {Forward.UndoLine} may begin a part that undoes the script. If it does, write it as '-- down:' "
+                + "with nothing more in its line. Otherwise reword it";
+        }
+
         var splitter = new StatementSplitter();
-        splitter.Add($"{text}\n;");
+        splitter.Add($"{Forward.Text}\n;");
         if (splitter.Finish() is { } unclosed)
         {
             return $"a string, comment or batch from line {unclosed.Line} on is not closed";
         }
 
-        return Statements.Where(static statement => !Operations.Contains(new StatementShape(statement.Text).Operation))
-            .Select(statement => $"line {statement.Line} is not a CQL statement, or is a USE of another keyspace than {keyspace}")
-            .FirstOrDefault();
+        return Statements.Select(ProblemOf).FirstOrDefault(static problem => problem is not null);
     }
+
+    private string? ProblemOf(ScriptStatement statement) => new StatementShape(statement.Text).Operation switch
+    {
+        var operation when Operations.Contains(operation) => null,
+        "USE" => $"line {statement.Line} is a USE of another keyspace than {keyspace}",
+        ("DESCRIBE" or "DESC" or "LIST") and var operation => $"line {statement.Line} is a {operation} statement, which only prints",
+        _ => $"line {statement.Line} is not a CQL statement",
+    };
+
+    private List<ScriptStatement> StatementsOf(string script) =>
+        StatementSplitter.Split(script.TrimStart('\uFEFF')).FindAll(statement => !IsUseOf(keyspace, statement));
 
     private static bool IsUseOf(string keyspace, ScriptStatement statement) =>
         StatementShape.TokensOf(statement.Text) is [var first, { Value: var name }]

@@ -1,4 +1,5 @@
 using Coterie.Clients.Connections;
+using Coterie.Clients.Requests;
 
 namespace Coterie.Clients.Schema;
 
@@ -14,7 +15,10 @@ public sealed class SchemaMigrator(CoterieClient db, string table = "schema_scri
     public TimeSpan StallTimeout { get; init; } = TimeSpan.FromMinutes(1);
 
     /// <summary>Returns when all these scripts have been applied, by this instance or by another.</summary>
-    /// <remarks>It leaves out <c>NAME.down.cql</c> and Flyway's <c>U1__NAME.cql</c> if the script that they undo is among them.</remarks>
+    /// <remarks>
+    /// It leaves out scripts such as <c>1_NAME_down.cql</c> and Flyway's <c>U1__NAME.cql</c> if the script that they undo is among them,
+    /// and the part of a script after a comment such as <c>-- down:</c>.
+    /// </remarks>
     /// <param name="scripts">The whole history. Add new scripts only at its end; an older version of the application may lack them.</param>
     /// <param name="cancellationToken">Cancels the call between scripts, and while it waits for another instance.</param>
     /// <returns>The names of the scripts that this call has applied.</returns>
@@ -31,6 +35,7 @@ public sealed class SchemaMigrator(CoterieClient db, string table = "schema_scri
 
         await Scheduling.LeaveContext();
         var names = new ScriptNames(all.ConvertAll(static script => script.Name));
+        LogPassedOver(scripts as ScriptFolder, all.Select(static script => script.Name).Where(names.IsUndo));
         all.RemoveAll(script => names.IsUndo(script.Name));
         var applied = new List<string>();
         for (var (index, position) = (0, 1); index < all.Count; position++)
@@ -50,5 +55,19 @@ public sealed class SchemaMigrator(CoterieClient db, string table = "schema_scri
         }
 
         return applied;
+    }
+
+    private void LogPassedOver(ScriptFolder? folder, IEnumerable<string> undoScripts)
+    {
+        var log = db.Runner.Topology.Log;
+        if (undoScripts.Concat(folder?.UndoScripts ?? []).ToList() is [_, ..] undoing && ScriptFolder.List(undoing) is var names)
+        {
+            log.UndoScriptsLeftOut(names);
+        }
+
+        if (folder is { Unread.Count: > 0 })
+        {
+            log.ScriptsNotRead(ScriptFolder.List(folder.Unread));
+        }
     }
 }

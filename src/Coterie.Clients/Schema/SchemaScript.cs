@@ -9,16 +9,28 @@ namespace Coterie.Clients.Schema;
 public sealed partial record SchemaScript(string Name, string Text)
 {
     /// <summary>Reads a directory's <c>.cql</c> files in the order of their names, in which 1 comes before 1.1, and 2 before 10.</summary>
-    /// <remarks>It leaves out <c>NAME.down.cql</c> and Flyway's <c>U1__NAME.cql</c> if the script that they undo is there.</remarks>
+    /// <remarks>
+    /// It leaves out subfolders, and files such as <c>1_NAME_down.cql</c> and Flyway's <c>U1__NAME.cql</c> if the script that they undo is
+    /// there. <see cref="SchemaMigrator"/> logs their names.
+    /// </remarks>
     /// <exception cref="IOException">The directory has no such file, or one is not Unicode text.</exception>
     public static IReadOnlyList<SchemaScript> FromDirectory(string path)
     {
         var files = Directory.GetFiles(path, "*.cql", new EnumerationOptions { MatchCasing = MatchCasing.CaseInsensitive });
         var names = new ScriptNames(Array.ConvertAll(files, static file => Path.GetFileName(file)));
-        files = Array.FindAll(files, file => !names.IsUndo(Path.GetFileName(file)));
-        return files.Length == 0
-            ? throw new FileNotFoundException($"The directory {path} has no .cql files")
-            : [.. files.Order(StringComparer.Ordinal).OrderBy(SortKey, StringComparer.Ordinal).Select(Read)];
+        var byUndo = files.ToLookup(file => names.IsUndo(Path.GetFileName(file)));
+        var unread = ScriptFolder.FindUnread(path);
+        if (files.Length == 0)
+        {
+            var others = unread.Count == 0 ? "" : $". Subfolders and other endings are not read: {ScriptFolder.List(unread)}";
+            throw new FileNotFoundException($"The directory {path} has no .cql files{others}");
+        }
+
+        return new ScriptFolder([.. byUndo[false].Order(StringComparer.Ordinal).OrderBy(SortKey, StringComparer.Ordinal).Select(Read)])
+        {
+            UndoScripts = [.. byUndo[true].Select(static file => Path.GetFileName(file))],
+            Unread = unread,
+        };
 
         // Pads numbers with zeros, and replaces the separators within a version by a tilde, which sorts after any other sign that may
         // follow a number.

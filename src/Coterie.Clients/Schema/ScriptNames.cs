@@ -5,13 +5,15 @@ namespace Coterie.Clients.Schema;
 /// <summary>Recognizes the conventions of other migration tools in the names of a history's scripts.</summary>
 internal sealed partial class ScriptNames(IReadOnlyList<string> names)
 {
-    private readonly HashSet<string> _steps = new(
-        names.Where(static name => StepUndoneBy(name) is null).SelectMany(StepsOf), StringComparer.OrdinalIgnoreCase);
+    private static readonly string[] ForwardWords = ["UP", "DO"];
+    private static readonly string[] UndoWords = ["DOWN", "UNDO", "ROLLBACK", "REVERT"];
+
+    private readonly HashSet<string> _steps = new(names.SelectMany(StepsOf), StringComparer.OrdinalIgnoreCase);
 
     /// <summary>
     /// Whether the name is that of an undo script for one of the history's scripts. The undo script need not be in the history itself.
     /// </summary>
-    public bool IsUndo(string name) => StepUndoneBy(name) is { } step && _steps.Contains(step);
+    public bool IsUndo(string name) => StepsUndoneBy(name).Any(_steps.Contains);
 
     /// <summary>
     /// Returns a warning if a file's name suggests that it runs at another point than its author expects; otherwise null.
@@ -24,7 +26,7 @@ internal sealed partial class ScriptNames(IReadOnlyList<string> names)
             return null;
         }
 
-        if (StepUndoneBy(name) is not null || UndoWord().IsMatch(name))
+        if (StepsUndoneBy(name).Any())
         {
             return "its name suggests that it undoes another, but it is not paired with one, so it runs like any other";
         }
@@ -44,14 +46,33 @@ internal sealed partial class ScriptNames(IReadOnlyList<string> names)
     private static bool IsFile(string name) => name.EndsWith(".cql", StringComparison.OrdinalIgnoreCase);
 
     /// <summary>
-    /// Returns the step that an undo script reverses, or null for any other script. A <i>step</i> is what a script and its undo script have
-    /// in common: <c>NAME</c>, or Flyway's version.
+    /// Returns the steps that the name may reverse; none if it does not look like an undo script's. A <i>step</i> is what a script and its
+    /// undo script have in common: the words of the name without the direction, or the version for Flyway and golang-migrate.
     /// </summary>
-    private static string? StepUndoneBy(string name) =>
-        name.EndsWith(".down.cql", StringComparison.OrdinalIgnoreCase) ? name[..^".down.cql".Length] : FlywayStepOf(name, kind: "U");
+    private static IEnumerable<string> StepsUndoneBy(string name) =>
+        WithoutOneOf(UndoWords, name).Append(FlywayStepOf(name, kind: "U")).Append(VersionStepOf(name, ".down.cql")).OfType<string>();
 
-    private static IEnumerable<string> StepsOf(string name) =>
-        new[] { ForwardEnding().Replace(name, ""), FlywayStepOf(name, kind: "V") }.OfType<string>();
+    private static IEnumerable<string> StepsOf(string name) => WithoutOneOf(ForwardWords, name)
+        .Append(string.Join(' ', WordsOf(name))).Append(FlywayStepOf(name, kind: "V")).Append(VersionStepOf(name, ".up.cql"))
+        .OfType<string>();
+
+    /// <summary>For each of these words in a file's name, returns the name's other words.</summary>
+    private static IEnumerable<string> WithoutOneOf(string[] directions, string name)
+    {
+        var words = WordsOf(name);
+        return from word in words.Index()
+               where IsFile(name) && directions.Contains(word.Item)
+               select string.Join(' ', words.Where((_, at) => at != word.Index));
+    }
+
+    private static string[] WordsOf(string name) =>
+        (IsFile(name) ? name[..^".cql".Length] : name).ToUpperInvariant().Split(['.', '_', '-', ' ', '/', '\\']);
+
+    private static string? VersionStepOf(string name, string ending) =>
+        name.EndsWith(ending, StringComparison.OrdinalIgnoreCase) && Numbered().Match(name) is { Success: true } match
+        && match.Groups["prefix"].Length == 0
+            ? $"#{VersionOf(match)}"
+            : null;
 
     private static string? FlywayStepOf(string name, string kind) =>
         Flyway().Match(name) is { Success: true } match && match.Groups["kind"].Value.Equals(kind, StringComparison.OrdinalIgnoreCase)
@@ -61,9 +82,6 @@ internal sealed partial class ScriptNames(IReadOnlyList<string> names)
     private static string VersionOf(Match match) =>
         string.Join('.', match.Groups["version"].Value.Split('.', '_', '-').Select(static part => part.TrimStart('0')));
 
-    [GeneratedRegex(@"(\.up)?\.cql$", RegexOptions.IgnoreCase)]
-    private static partial Regex ForwardEnding();
-
     /// <summary>
     /// Matches Flyway's names, such as <c>V1__NAME.cql</c>. It allows a folder before them, as in the name of an embedded resource.
     /// </summary>
@@ -72,7 +90,4 @@ internal sealed partial class ScriptNames(IReadOnlyList<string> names)
 
     [GeneratedRegex("^(?<prefix>[^0-9]*)(?<version>[0-9]+([._-][0-9]+)*)")]
     private static partial Regex Numbered();
-
-    [GeneratedRegex("(^|[._-])(down|undo|rollback|revert)[._-]", RegexOptions.IgnoreCase)]
-    private static partial Regex UndoWord();
 }

@@ -1,4 +1,7 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
 using Coterie.Clients.Requests;
+using Coterie.Protocol;
 
 namespace Coterie.Clients.Schema;
 
@@ -20,7 +23,7 @@ internal enum ScriptOutcome
 /// <remarks>
 /// No instance ever takes over another's row, because it could not know whether the last statement took effect, or still will.
 /// </remarks>
-internal sealed class ScriptRun(CoterieClient db, CqlName table, int position, SchemaScript script, TimeSpan stallTimeout)
+internal sealed partial class ScriptRun(CoterieClient db, CqlName table, int position, SchemaScript script, TimeSpan stallTimeout)
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
     private static readonly RequestOptions Serial = new() { Consistency = Consistency.Serial };
@@ -84,6 +87,11 @@ internal sealed class ScriptRun(CoterieClient db, CqlName table, int position, S
             db.Runner.Topology.Log.SurprisingScript(script.Name, Warning);
         }
 
+        if (_parsed.Forward.UndoLine is { } line)
+        {
+            db.Runner.Topology.Log.UndoPartLeftOut(script.Name, line);
+        }
+
         foreach (var (done, statement) in _parsed.Statements.Index())
         {
             await UpdateAsync($"done = {done}");
@@ -95,11 +103,11 @@ internal sealed class ScriptRun(CoterieClient db, CqlName table, int position, S
             catch (CoterieException e) when (done == 0 && e is not UnknownOutcomeException)
             {
                 await WriteAsync($"DELETE FROM {table} WHERE position = {position} IF owner = {_owner}");
-                throw Problem($"was not applied, because line {statement.Line} failed: {e.Message}", e);
+                throw Problem($"was not applied, because {FailureOf(statement, e)}", e);
             }
             catch (CoterieException e)
             {
-                var error = $"line {statement.Line} failed: {e.Message}";
+                var error = FailureOf(statement, e);
                 await UpdateAsync($"error = {error}");
                 throw HalfApplied(done, error, e);
             }
@@ -118,9 +126,9 @@ internal sealed class ScriptRun(CoterieClient db, CqlName table, int position, S
         }
         catch (InvalidRequestException e) when (e.IsMissingTable())
         {
-            if (position == 1 && _parsed.KeyspaceCreation is { } creation && _parsed.FindProblem() is null)
+            if (position == 1 && _parsed.KeyspaceCreation is { } creation)
             {
-                await WriteAsync(CqlStatement.FromText(creation));
+                await CreateKeyspaceAsync(creation);
             }
 
             await WriteAsync($"""
@@ -131,14 +139,31 @@ internal sealed class ScriptRun(CoterieClient db, CqlName table, int position, S
         }
     }
 
-    /// <summary>Inserts the row if there is none, and returns the row that is stored.</summary>
-    private async Task<Entry?> ClaimAsync()
+    private async Task CreateKeyspaceAsync(string creation)
+    {
+        ThrowIfMistaken();
+        try
+        {
+            await WriteAsync(CqlStatement.FromText(creation));
+        }
+        catch (CoterieException e) when (!e.IsOutage())
+        {
+            throw Problem($"was not applied, because {FailureOf(_parsed.Statements[0], e)}", e);
+        }
+    }
+
+    private void ThrowIfMistaken()
     {
         if (_parsed.FindProblem() is { } problem)
         {
             throw Problem($"was not applied, because {problem}");
         }
+    }
 
+    /// <summary>Inserts the row if there is none, and returns the row that is stored.</summary>
+    private async Task<Entry?> ClaimAsync()
+    {
+        ThrowIfMistaken();
         await WriteAsync($"""
             INSERT INTO {table} (position, name, checksum, owner, done, finished)
             VALUES ({position}, {script.Name}, {Checksum}, {_owner}, 0, false) IF NOT EXISTS
@@ -184,6 +209,13 @@ internal sealed class ScriptRun(CoterieClient db, CqlName table, int position, S
         inner);
 
     private SchemaScriptException Problem(string message, Exception? inner = null) => new(script.Name, message, inner);
+
+    /// <summary>Describes a statement's error. A syntax error counts lines within the statement, so they become the script's.</summary>
+    private static string FailureOf(ScriptStatement statement, CoterieException error) => $"line {statement.Line} failed: "
+        + LineOfSyntaxError().Replace(error.Message, line => $"{statement.Line + int.Parse(line.Value, CultureInfo.InvariantCulture) - 1}");
+
+    [GeneratedRegex("(?<=^line )[0-9]{1,9}(?=:[0-9]+ )")]
+    private static partial Regex LineOfSyntaxError();
 
     /// <param name="Done">The number of statements that are known to be applied.</param>
     private sealed record Entry(string Name, string Checksum, Guid? Owner, int Done, bool Finished, string? Error);
