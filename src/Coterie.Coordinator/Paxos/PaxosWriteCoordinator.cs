@@ -96,10 +96,10 @@ public sealed class PaxosWriteCoordinator : IConditionalWriteCoordinator
         private TimeSpan Left => _request.Timeout - _owner._cluster.Time.GetElapsedTime(_began);
 
         /// <summary>Whether the prepare phase may be skipped. False while the range moves, because a new replica cannot tell which proposals the old replicas
-        /// accepted without it.</summary>
+        /// accepted without it. Also false without voters, as for LOCAL_SERIAL in a data centre without copies.</summary>
         private bool MayUseFastPath =>
             _tried.Count == 0 && _owner._cluster.Maps.For(_request.Keyspace.Name)?.IsMoving(_request.Read.Token) != true
-                && _owner._proposer.AreAllHealthy(_voters);
+                && _voters.Count > 0 && _owner._proposer.AreAllHealthy(_voters);
 
         public async Task<ConditionalOutcome> RunAsync()
         {

@@ -15,7 +15,7 @@ internal sealed record KeyspaceOptions(ReplicationStrategy? Replication, bool? D
     /// <summary>Cassandra's default replication factor, unless it is configured otherwise.</summary>
     private const int DefaultFactor = 1;
 
-    /// <param name="before">The replication that ALTER KEYSPACE replaces. As in Cassandra, factors that the statement leaves out come from it.</param>
+    /// <param name="before">The replication that ALTER KEYSPACE replaces. It supplies some factors, as in Cassandra.</param>
     public static KeyspaceOptions Bind(ImmutableArray<OptionSyntax> options, ClusterMetadata metadata, ReplicationStrategy? before = null)
     {
         var bound = new KeyspaceOptions(null, null, null);
@@ -39,6 +39,18 @@ internal sealed record KeyspaceOptions(ReplicationStrategy? Replication, bool? D
         return bound;
     }
 
+    /// <summary>Refuses copies in a data centre that has no nodes.</summary>
+    public void CheckDatacenters(ClusterMetadata metadata)
+    {
+        if (metadata.IsBootstrapped && Replication is NetworkTopologyStrategy topology
+            && topology.ReplicationFactors.Keys.Except(metadata.Nodes.Values.Select(static node => node.Datacenter)).FirstOrDefault()
+                is { } unknown)
+        {
+            throw new CqlConfigurationException(
+                $"Unrecognized strategy option {{{unknown}}} passed to NetworkTopologyStrategy: there is no such data centre");
+        }
+    }
+
     /// <summary>Returns a warning if the statement lowers a replication factor, or if existing data centres ignore its factor; else null.</summary>
     public static string? Warning(AlterKeyspaceStatement alter, ReplicationStrategy before, ReplicationStrategy after)
     {
@@ -50,7 +62,10 @@ internal sealed record KeyspaceOptions(ReplicationStrategy? Replication, bool? D
         var lowered = old.Where(one => factors.GetValueOrDefault(one.Key) < one.Value).Select(one => $"from {one.Value} to {factors.GetValueOrDefault(one.Key)} in {one.Key}").ToList();
         var given = OptionValues.Map(alter.Options.First(static option => option.Name == "replication"));
         var ignoring = given.TryGetValue(ReplicationFactor, out var factor) ? factors.Keys.Where(name => !given.ContainsKey(name) && factors[name] != Factor(factor, ReplicationFactor)).ToList() : [];
-        return lowered.Count > 0 ? Lowered(string.Join(", ", lowered))
+        var omitted = factor is null ? old.Keys.Except(factors.Keys).Except(given.Keys).ToList() : [];
+        var remedy = omitted.Count == 0 ? ""
+            : $". To keep those in {string.Join(", ", omitted)}, repeat the statement with a factor for every data centre";
+        return lowered.Count > 0 ? Lowered(string.Join(", ", lowered)) + remedy
             : ignoring.Count > 0 ? $"replication_factor applies only to data centres that have no factor yet. To change the factor of {string.Join(", ", ignoring)}, give it by name"
             : null;
 
@@ -96,8 +111,8 @@ internal sealed record KeyspaceOptions(ReplicationStrategy? Replication, bool? D
     }
 
     /// <summary>
-    /// As in Cassandra, replication_factor applies to every data centre that is not named and has no factor yet. A factor of 0 excludes a
-    /// data centre.
+    /// As in Cassandra, replication_factor applies to every data centre that is not named and has no factor yet, and the others keep
+    /// theirs. A map that names data centres and has no replication_factor excludes all others. A factor of 0 excludes one too.
     /// </summary>
     private static NetworkTopologyStrategy NetworkTopology(SortedDictionary<string, string> map, ClusterMetadata metadata, int usual, NetworkTopologyStrategy? before)
     {
@@ -115,11 +130,6 @@ internal sealed record KeyspaceOptions(ReplicationStrategy? Replication, bool? D
 
         foreach (var (datacenter, factor) in map)
         {
-            if (metadata.IsBootstrapped && !datacenters.Contains(datacenter))
-            {
-                throw new CqlConfigurationException($"Unrecognized strategy option {{{datacenter}}} passed to NetworkTopologyStrategy: there is no such data centre");
-            }
-
             factors.Remove(datacenter);
             if (factor != "0")
             {

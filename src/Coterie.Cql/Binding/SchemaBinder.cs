@@ -26,6 +26,12 @@ internal static class SchemaBinder
         }
 
         var options = KeyspaceOptions.Bind(create.Options, scope.Metadata);
+        if (!scope.Metadata.Keyspaces.ContainsKey(create.Name))
+        {
+            // An application may repeat its CREATE KEYSPACE IF NOT EXISTS at every start, also after a data centre has been retired.
+            options.CheckDatacenters(scope.Metadata);
+        }
+
         var keyspace = new KeyspaceSchema(create.Name, options.Replication ?? throw new CqlInvalidException("Missing mandatory option 'replication'"));
         keyspace = keyspace with { DurableWrites = options.DurableWrites ?? true, Consistency = options.Consistency ?? KeyspaceConsistency.Eventual };
         return Plan(new CreateKeyspace(keyspace, create.IfNotExists), "CREATED", create.Name, null);
@@ -36,6 +42,7 @@ internal static class SchemaBinder
         scope.RefuseSystem(alter.Name);
         var before = scope.Metadata.Keyspaces.GetValueOrDefault(alter.Name)?.RequestedReplication;
         var options = KeyspaceOptions.Bind(alter.Options, scope.Metadata, before);
+        options.CheckDatacenters(scope.Metadata);
         if (before is null && !alter.IfExists && options.Replication is not null)
         {
             // The new replication factors depend on the current ones. This node may not know the keyspace yet, so let the caller refresh its metadata.

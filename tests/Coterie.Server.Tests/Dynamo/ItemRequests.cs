@@ -5,7 +5,7 @@ using Coterie.Server.Tests.Fixtures;
 
 namespace Coterie.Server.Tests.Dynamo;
 
-/// <summary>Sends DynamoDB API requests to a cluster's first node, bypassing HTTP.</summary>
+/// <summary>Sends DynamoDB API requests to a node, by default the first, bypassing HTTP.</summary>
 internal static class ItemRequests
 {
     /// <summary>Creates a table with the string hash key <c>p</c> and the numeric range key <c>c</c>.</summary>
@@ -15,6 +15,6 @@ internal static class ItemRequests
          "AttributeDefinitions": [{"AttributeName": "p", "AttributeType": "S"}, {"AttributeName": "c", "AttributeType": "N"}]}
         """);
 
-    public static async Task<JsonNode> AskAsync(this TestCluster cluster, string operation, string json) =>
-        JsonNode.Parse((await cluster.Nodes[0].Dynamo!.AnswerAsync(new DynamoRequest(operation, Encoding.UTF8.GetBytes(json), null, TestCluster.CqlAddress(0), "localhost"))).Body.Span)!;
+    public static async Task<JsonNode> AskAsync(this TestCluster cluster, string operation, string json, int node = 0) =>
+        JsonNode.Parse((await cluster.Nodes[node].Dynamo!.AnswerAsync(new DynamoRequest(operation, Encoding.UTF8.GetBytes(json), null, TestCluster.CqlAddress(0), "localhost"))).Body.Span)!;
 }

@@ -1,4 +1,5 @@
 using Coterie.Coordinator;
+using Coterie.Model.Consistency;
 using Coterie.Model.Metadata;
 using Coterie.Protocol;
 using Coterie.Server.Cql.Connections;
@@ -68,12 +69,14 @@ internal static class Answer
         End(request, Opcode.Result);
     }
 
-    public static void FailedWrite(ClientRequest request, in WriteFailure failure, ClusterMetadata metadata)
+    /// <param name="level">The level that failed, if it is not the request's.</param>
+    public static void FailedWrite(ClientRequest request, in WriteFailure failure, ClusterMetadata metadata, ConsistencyLevel? level = null)
     {
         request.Trace?.Fail(failure.Outcome.Result.ToString());
         Begin(request, failure.Report, metadata);
         CqlErrors.WriteFailedWrite(
-            request.Response, failure.Outcome, request.Parameters.Consistency, request.Payload.Required > 0, failure.Type, request.Header.Version, metadata);
+            request.Response, failure.Outcome, level ?? request.Parameters.Consistency, level is null && request.Payload.Required > 0,
+            failure.Type, request.Header.Version, metadata);
         End(request, Opcode.Error);
     }
 

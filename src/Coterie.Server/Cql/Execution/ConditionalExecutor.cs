@@ -1,3 +1,4 @@
+using Coterie.Coordinator;
 using Coterie.Coordinator.Reads;
 using Coterie.Coordinator.Writes;
 using Coterie.Cql.Plans;
@@ -53,7 +54,11 @@ internal sealed class ConditionalExecutor(CqlServices services)
         request.Trace?.Note(outcome.IsApplied ? "The condition holds, and everything is written" : "Nothing is written");
         if (!outcome.Outcome.IsSuccess)
         {
-            Answer.FailedWrite(request, new WriteFailure(outcome.Outcome, WriteType.CompareAndSet, null), compiled.Metadata);
+            // LOCAL_SERIAL can be unavailable where the write's own level is not, so the error must name it.
+            var lacksLocal = !keyspace.IsLeaderBased && outcome.Outcome.Result == RequestResult.Unavailable
+                && conditional.SerialRequirement.Scope == RequirementScope.LocalDatacenter;
+            var failure = new WriteFailure(outcome.Outcome, WriteType.CompareAndSet, null);
+            Answer.FailedWrite(request, failure, compiled.Metadata, lacksLocal ? ConsistencyLevel.LocalSerial : null);
             return;
         }
 

@@ -78,7 +78,7 @@ internal sealed class ItemRows(ExecutionServices services)
             throw DynamoException.Validation("The items of one partition are too large for one transaction");
         }
 
-        Check(written.Outcome);
+        Check(table, written.Outcome);
 
         ReadOnlyMemory<byte>? Decide(IReadOnlyList<PartitionRows> found) =>
             decide([.. keys.Select(key => ItemRow.In(found, key))]) is { IsEmpty: false } mutation
@@ -143,7 +143,7 @@ internal sealed class ItemRows(ExecutionServices services)
                 AnyReplica = level == ConsistencyLevel.One,
                 IsSerial = level == ConsistencyLevel.Quorum && isOfPartition && table.UsesPaxos && rows == table.Schema,
             });
-        Check(read.Outcome);
+        Check(table, read.Outcome);
         return read;
     }
 
@@ -161,6 +161,22 @@ internal sealed class ItemRows(ExecutionServices services)
             (TableMode.Regional, ConsistencyLevel.One) => all[(int)ConsistencyLevel.LocalOne],
             _ => all[(int)level],
         };
+    }
+
+    /// <summary>Checks an outcome, and explains why a regional table is unavailable in a data centre that has no copies of it.</summary>
+    private void Check(DynamoTable table, in RequestOutcome outcome)
+    {
+        var here = services.LocalDatacenter;
+        if (outcome.Result == RequestResult.Unavailable && table.Mode == TableMode.Regional
+            && table.Keyspace.Replication.FactorsSeenFrom(here).GetValueOrDefault(here) == 0)
+        {
+            var isComing = table.Keyspace.RequestedReplication.FactorsSeenFrom(here).GetValueOrDefault(here) > 0;
+            throw DynamoException.Unavailable(
+                $"The table is regional, and its keyspace {table.Keyspace.Name} has no copies in the data centre {here}"
+                + (isComing ? " until its rows have arrived" : ". ALTER KEYSPACE can add them"));
+        }
+
+        Check(outcome);
     }
 
     /// <exception cref="DynamoException">The outcome is a failure.</exception>
