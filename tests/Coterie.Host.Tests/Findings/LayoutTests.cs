@@ -87,6 +87,23 @@ public sealed class LayoutTests
         Assert.Equal(expected, StopCheck.Of(survey, survey.MembersOf(nodes.Select(static node => $"id{node}"))).Count == 0);
     }
 
+    [Theory]
+    [InlineData("a", null)]
+    [InlineData("a a", "'a': 2")]
+    [InlineData("a a a a b", "'a': 3")]
+    [InlineData("a b b", "'a': 1, 'b': 2")]
+    public void A_keyspace_with_one_copy_in_a_larger_cluster_gets_a_statement_that_adds_copies(string datacenters, string? factors)
+    {
+        var cluster = Regions(datacenters.Split(' '));
+        cluster.Placement = cluster.Placement! with { Layouts = [new(["Shop"], "QUORUM", [Quorum(1, 1, 1)])] };
+
+        var advice = cluster.Survey.Advice().SingleOrDefault(static advice => advice.Kind == "only-one-copy");
+
+        Assert.Equal(
+            factors is null ? null : $"ALTER KEYSPACE \"Shop\" WITH replication = {{'class': 'NetworkTopologyStrategy', {factors}}}",
+            advice?.Next.Split('`')[1]);
+    }
+
     private static IEnumerable<string> AdviceOf(FakeCluster cluster) => cluster.Survey.Advice().Select(static advice => advice.Headline);
 
     /// <summary>

@@ -58,6 +58,7 @@ internal static class FindingKinds
     public const string ProcessorBehind = "processor-behind";
     public const string BackupsFail = "backups-fail";
     public const string DatacenterNeeded = "datacenter-needed";
+    public const string OneCopy = "only-one-copy";
     public const string TwoCopies = "only-two-copies";
     public const string SharedMachine = "copies-share-a-machine";
     public const string UnevenRacks = "uneven-racks";

@@ -1,4 +1,5 @@
 using Coterie.Host.Configuration;
+using Coterie.Model.Schema;
 using static Coterie.Host.Admin.Findings.FindingText;
 
 namespace Coterie.Host.Admin.Findings;
@@ -43,7 +44,38 @@ internal static class LayoutAdvice
 
         var losses = datacenters.Count > 1 ? datacenters.Select(same => LossOf(survey, placement, same.Key)) : [];
         return losses.Concat(datacenters.Select(same => UnevenRacks(placement, same.Key, [.. same])))
-            .Append(SharedMachines(survey, placement)).Append(TwoCopies(placement)).OfType<Finding>();
+            .Append(SharedMachines(survey, placement)).Append(OneCopy(placement, datacenters)).Append(TwoCopies(placement))
+            .OfType<Finding>();
+    }
+
+    /// <summary>Finds keyspaces with one copy although there are nodes for more, as after a cluster has grown from one node.</summary>
+    private static Finding? OneCopy(PlacementReport placement, List<IGrouping<string, Member>> datacenters)
+    {
+        var single = (
+            from layout in placement.Layouts
+            where layout.Level == "QUORUM" && layout.Quorums.Any(static quorum => quorum.Nodes.Count == 1)
+            from keyspace in layout.Keyspaces
+            select (Keyspace: keyspace, Layout: layout)).OrderBy(static one => one.Keyspace, StringComparer.Ordinal).ToList();
+        if (single.Count == 0 || datacenters.Sum(static members => members.Count()) < 2)
+        {
+            return null;
+        }
+
+        // The statement names every data centre that has rows, because one that is left out would lose them. It adds others only if these
+        // have no second node, and asks for no more copies than there are nodes, which could make quorums impossible.
+        var (example, itsLayout) = single[0];
+        var used = datacenters.FindAll(members => members.Any(member => itsLayout.ShareOf(member.Peer.Id) > 0));
+        var factors = (used.Sum(static members => members.Count()) > 1 ? used : datacenters)
+            .Select(static members => $"{CqlText.Text(members.Key)}: {Math.Min(3, members.Count())}");
+        return new Finding
+        {
+            Kind = FindingKinds.OneCopy,
+            Effect = $"The failure of one node would stop requests for {List(single.Select(static one => one.Keyspace))}, "
+                + "and the loss of its disk would lose rows",
+            Cause = "there is only one copy",
+            Next = $"Raise the replication factor of each keyspace, as in `ALTER KEYSPACE {CqlText.Name(example)} "
+                + $"WITH replication = {{'class': 'NetworkTopologyStrategy', {string.Join(", ", factors)}}}`.",
+        };
     }
 
     /// <summary>Finds keyspaces whose quorum is both of their copies, as can be left after the loss of a region.</summary>
