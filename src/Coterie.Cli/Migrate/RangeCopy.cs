@@ -26,8 +26,8 @@ internal sealed class RangeCopy(MigrationLinks links, CqlWriter writer, TableCop
         await foreach (var (source, target) in RangeReader.ReadAsync(links, table, range, tally, cancellationToken))
         {
             var times = TimesOf((source ?? target)!, copied);
-            var rowChanges = table.Shape.IsAddWins
-                ? RowDifference.ForAddWins(source, target, times)
+            var rowChanges = table.Shape.IsAddWins ? RowDifference.ForAddWins(source, target, times)
+                : table.Shape.MaxTimeToLive > 0 ? RowDifference.ForMaxTimeToLive(source, target, times)
                 : RowDifference.Between(source, target, times);
             changes.AddRange(rowChanges);
             tally.CountChanges(rowChanges);

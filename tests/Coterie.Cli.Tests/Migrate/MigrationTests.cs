@@ -76,6 +76,48 @@ public sealed class MigrationTests : IDisposable
         Assert.True(await MigrateAsync(source, target, verifyOnly: true), _output.ToString());
     }
 
+    [Theory]
+    [InlineData("eventual")]
+    [InlineData("global")]
+    public async Task A_table_with_max_ttl_gets_rows_without_values_and_loses_removed_elements(string consistency)
+    {
+        await using var source = await PatientCluster.StartAsync(1);
+        await using var target = await PatientCluster.StartAsync(1);
+        await ExecuteAsync(
+            source,
+            $"{Keyspace} AND consistency = '{consistency}'",
+            "CREATE TABLE k.t (p int, c int, s set<int> static, e set<int>, PRIMARY KEY (p, c)) WITH max_ttl = 900000",
+            "INSERT INTO k.t (p, c, s, e) VALUES (1, 1, {1, 2}, {1, 2}) USING TTL 500000",
+            "INSERT INTO k.t (p, c) VALUES (1, 2)");
+        Assert.True(await MigrateAsync(source, target), _output.ToString());
+
+        await ExecuteAsync(source, $"UPDATE k.t SET s = s - {{1}}, e = e - {{2}} {Row}");
+        Assert.True(await MigrateAsync(source, target), _output.ToString());
+
+        Assert.Equal("1 {2} {1}; 2 {2} null", await TextAsync(target, "SELECT c, s, e FROM k.t"));
+        Assert.Matches(@"^\[(4\d{5}|500000)\]$", await TextAsync(target, $"SELECT ttl(e) FROM k.t {Row}"));
+    }
+
+    [Fact]
+    public async Task The_max_ttl_of_a_target_shortens_no_value_and_each_run_renews_rows_without_values()
+    {
+        await using var source = await PatientCluster.StartAsync(1);
+        await using var target = await PatientCluster.StartAsync(1);
+        const string Table = "CREATE TABLE k.t (id int PRIMARY KEY, a int)";
+        await ExecuteAsync(target, Keyspace, $"{Table} WITH max_ttl = 900000");
+        await ExecuteAsync(source, Keyspace, Table, "INSERT INTO k.t (id) VALUES (1)", "INSERT INTO k.t (id, a) VALUES (2, 1)");
+        Assert.False(await MigrateAsync(source, target));
+        Assert.Contains("k.t (id: 2): refused: A TTL must be", _output.ToString(), StringComparison.Ordinal);
+
+        await ExecuteAsync(source, "DELETE FROM k.t WHERE id = 2");
+        _output.GetStringBuilder().Clear();
+        Assert.True(await MigrateAsync(source, target), _output.ToString());
+        Assert.Contains("copied: 1 row", _output.ToString(), StringComparison.Ordinal);
+
+        await ExecuteAsync(source, "DELETE FROM k.t WHERE id = 1");
+        Assert.True(await MigrateAsync(source, target), _output.ToString());
+    }
+
     [Fact]
     public async Task Rows_that_the_target_already_had_are_never_deleted()
     {

@@ -59,6 +59,9 @@ internal sealed class LeaderCopies(TableShape shape, CopiedRows notes)
         var life = source?.Cells.OfType<StoredCell>()
             .SelectMany(static cell => cell.Elements?.Select(static element => element.Stamp) ?? [cell.Stamp])
             .Min(static stamp => stamp.TimeToLive > 0 ? (int?)stamp.TimeToLive : null);
+
+        // A row without values gets the target's max_ttl.
+        life ??= source is not null && shape.MaxTimeToLive > 0 ? shape.MaxTimeToLive : null;
         if (life is { } seconds)
         {
             // Record the earliest time at which a cell may expire. Subtract a second, because the target rounds to the seconds of its own

@@ -38,9 +38,18 @@ internal static class RowDifference
         _ => Between(source, target, times),
     };
 
+    /// <summary>
+    /// Like <see cref="Between"/>, for a target with <c>max_ttl</c>. A row without values is always inserted again: CQL does not show
+    /// whether the source has renewed it, and its copy must not expire first.
+    /// </summary>
+    public static IReadOnlyList<RowChange> ForMaxTimeToLive(StoredRow? source, StoredRow? target, CopyTimes times) =>
+        Between(source, HasNoValues(source) && HasNoValues(target) ? null : target, times);
+
     /// <summary>Like <see cref="Between"/>, for a leader-based target: every value of the source replaces the target's.</summary>
     public static IReadOnlyList<RowChange> ForLeader(StoredRow? source, StoredRow? target) =>
         Between(WrittenAt(source, 1), WrittenAt(target, 0), new CopyTimes(CopiedUpTo: 0, Fresh: 1));
+
+    private static bool HasNoValues(StoredRow? row) => row is not null && row.Cells.All(static cell => cell is null);
 
     private static StoredRow? WrittenAt(StoredRow? row, long time) => row is null ? null : row with
     {

@@ -15,10 +15,10 @@ internal static class RowStatements
         ReadOnlyMemory<byte>[] time = shape.TakesTimestamps ? [Time(change)] : [];
         return change.Kind switch
         {
-            RowChangeKind.Insert => new WireStatement(shape.Insert(columns), [.. key, .. values, .. time, TimeToLive(change)]),
+            RowChangeKind.Insert => new WireStatement(shape.Insert(columns), [.. key, .. values, .. time, TimeToLive(shape, change)]),
             RowChangeKind.Update => new WireStatement(
                 shape.Update(change.Cells.Select(cell => Assignment(shape, cell)), change.Row.IsStatic),
-                [.. time, TimeToLive(change), .. values, .. key]),
+                [.. time, TimeToLive(shape, change), .. values, .. key]),
             _ => new WireStatement(shape.Delete(columns, change.Row.IsStatic), [.. time, .. key]),
         };
     }
@@ -66,10 +66,18 @@ internal static class RowStatements
         return bytes;
     }
 
-    private static byte[] TimeToLive(RowChange change)
+    /// <summary>
+    /// The change's TTL. A target with <c>max_ttl</c> needs one in every write, so it gets that limit where the source shows none: for a
+    /// row without values, and for removed elements. A value that is known to live longer is not shortened; the target refuses it.
+    /// </summary>
+    private static byte[] TimeToLive(TableShape shape, RowChange change)
     {
+        var isUnknown = change.Row.NewestTime is null || change.Cells.All(static cell => cell.Kind == CellChangeKind.Remove);
+
+        // A source node whose clock is behind can report more than the source's own limit.
+        var isOverstated = shape.SourceFitsMaxTimeToLive && (change.TimeToLive == 0 || change.TimeToLive > shape.MaxTimeToLive);
         var bytes = new byte[sizeof(int)];
-        BinaryPrimitives.WriteInt32BigEndian(bytes, change.TimeToLive);
+        BinaryPrimitives.WriteInt32BigEndian(bytes, isUnknown || isOverstated ? shape.MaxTimeToLive : change.TimeToLive);
         return bytes;
     }
 }

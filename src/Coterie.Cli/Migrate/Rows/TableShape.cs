@@ -37,6 +37,8 @@ internal sealed class TableShape
         FullName = table.FullName;
         IsAddWins = table.IsAddWins;
         IsLeaderBased = table.IsLeaderBased;
+        MaxTimeToLive = table.TargetMaxTimeToLive;
+        SourceFitsMaxTimeToLive = table.MaxTimeToLive > 0 && table.MaxTimeToLive <= MaxTimeToLive;
         PartitionKey = [.. table.PartitionKey.Select(static column => column.Name)];
         Clustering = [.. table.Clustering.Select(static column => column.Name)];
         Descending = [.. table.Clustering.Select(static column => column.Descending)];
@@ -58,6 +60,12 @@ internal sealed class TableShape
 
     /// <summary>Whether the target orders its writes in a log, which assigns their timestamps.</summary>
     public bool IsLeaderBased { get; }
+
+    /// <summary>The target's <c>max_ttl</c> in seconds, or 0. Such a table refuses every write without a TTL.</summary>
+    public int MaxTimeToLive { get; }
+
+    /// <summary>Whether the source has a <c>max_ttl</c> too, and no longer one.</summary>
+    public bool SourceFitsMaxTimeToLive { get; }
 
     /// <summary>Whether the target's statements take the source's write times.</summary>
     public bool TakesTimestamps => !IsAddWins && !IsLeaderBased;

@@ -1,3 +1,5 @@
+using System.Globalization;
+
 namespace Coterie.Cli.Migrate.Schema;
 
 /// <summary>The schema of the keyspaces to copy, as read from <c>system_schema</c>.</summary>
@@ -29,6 +31,15 @@ internal sealed record TableDefinition(
 
     /// <summary>Whether the table's keyspace is leader-based in both clusters.</summary>
     public bool IsLeaderBased { get; init; }
+
+    /// <summary>The <see cref="MaxTimeToLive"/> of the table that the rows are copied to.</summary>
+    public int TargetMaxTimeToLive { get; init; }
+
+    /// <summary>Coterie only: the option <c>max_ttl</c> in seconds, or 0.</summary>
+    public int MaxTimeToLive =>
+        int.TryParse(Options.FirstOrDefault(static option => option.Name == "max_ttl").Value, CultureInfo.InvariantCulture, out var seconds)
+            ? seconds
+            : 0;
 
     public string FullName => $"{Keyspace}.{Name}";
 

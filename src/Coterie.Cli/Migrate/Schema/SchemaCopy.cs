@@ -71,7 +71,13 @@ internal sealed class SchemaCopy(CqlReader target, ReplicationFit replication)
             else
             {
                 // An ordinary table may be copied into an add-wins table that the user has created for it.
-                found.Add((table with { IsAddWins = copy.IsAddWins, IsLeaderBased = leaderBased.Contains(table.Keyspace) }, copy.Id));
+                var fitted = table with
+                {
+                    IsAddWins = copy.IsAddWins,
+                    IsLeaderBased = leaderBased.Contains(table.Keyspace),
+                    TargetMaxTimeToLive = copy.MaxTimeToLive,
+                };
+                found.Add((fitted, copy.Id));
             }
         }
 
