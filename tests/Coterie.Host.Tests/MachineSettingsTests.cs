@@ -125,6 +125,13 @@ public sealed class MachineSettingsTests : IDisposable
     /// </summary>
     private static string Followed(HostOptions node) => node.Beside.Split(',')[0];
 
+    [Theory]
+    [InlineData("--Nodes=1", "--Storage:NodesOnMachine=16", 1)]
+    [InlineData("--Nodes=3", "--Storage:NodesOnMachine=16", 3)]
+    [InlineData("--Nodes=1", "--Storage:NodesOnDisk=5", 5)]
+    public void The_disk_keeps_a_reserve_only_for_nodes_that_are_known_to_share_it(string nodes, string setting, int reserves) =>
+        Assert.Equal(reserves, Read(1, nodes, setting)?.NodesOnDisk);
+
     private string Role(int number, params string[] settings) => Read(number, settings) is { } node
         ? $"{(node.Joins ? "joins" : "forms")} {string.Join(',', node.InitialNames)} beside {Followed(node)}"
         : string.Join('\n', _problems);

@@ -6,7 +6,7 @@ internal sealed class NodeProcess : ChildNode
     private readonly NodeLog _log;
 
     private NodeProcess(DevNode node, NodeLog log)
-        : base(["--config", node.ConfigPath, $"--Storage:NodesOnMachine={node.NodesOnMachine}"], log.Add, log.Add) =>
+        : base(ArgumentsOf(node), log.Add, log.Add) =>
         (Node, _log) = (node, log);
 
     public DevNode Node { get; }
@@ -20,6 +20,9 @@ internal sealed class NodeProcess : ChildNode
         await base.DisposeAsync();
         await _log.DisposeAsync();
     }
+
+    private static string[] ArgumentsOf(DevNode node) =>
+        ["--config", node.ConfigPath, $"--Storage:NodesOnMachine={node.NodesOnMachine}", $"--Storage:NodesOnDisk={node.NodesOnMachine}"];
 
     /// <summary>Appends lines to a file, and keeps the most recent ones in memory.</summary>
     private sealed class NodeLog(string path) : IAsyncDisposable

@@ -158,8 +158,8 @@ public sealed record HostOptions
     /// <summary>The node's share of the machine's or container's cores, which sizes its groups of threads.</summary>
     internal int Cores { get; init; } = 1;
 
-    /// <summary>How many nodes share this machine and its disk, whether one service starts them or several do.</summary>
-    internal int NodesOnMachine { get => Math.Max(field, Nodes); init; }
+    /// <summary>How many nodes share this node's disk, which keeps a reserve for each.</summary>
+    internal int NodesOnDisk { get => Math.Max(field, Nodes); init; }
 
     /// <summary>When a write counts as durable.</summary>
     public SyncMode Sync { get; init; } = SyncMode.Group;

@@ -80,6 +80,7 @@ public static class HostOptionsReader
         int number, SettingSources sources, Func<string, IEnumerable<IPAddress>> lookUp, List<string> problems, out StartTargets targets)
     {
         var settings = new SettingReader(sources.All, problems, lookUp);
+        LiteralSettings.Check(settings, sources.All);
         var machine = new MachineSettings(settings, sources.All).Select(number);
         var clusterName = settings.RequiredText("ClusterName");
         var dataDirectory = settings.RequiredText("DataDirectory");
@@ -113,6 +114,7 @@ public static class HostOptionsReader
         var range = settings.Length("Timeouts:Range", TimeSpan.FromSeconds(10), TimeSpan.FromMilliseconds(10), TimeSpan.FromMinutes(10));
         var drain = settings.Length("Timeouts:Drain", TimeSpan.FromSeconds(12), TimeSpan.Zero, TimeSpan.FromMinutes(10));
         var neighbours = settings.Number("Storage:NodesOnMachine", 1, 1, NodesOnMachineMax);
+        var onDisk = settings.Number("Storage:NodesOnDisk", 1, 1, NodesOnMachineMax);
         var slow = settings.Length("Cql:SlowAfter", TimeSpan.FromMilliseconds(500), TimeSpan.Zero, TimeSpan.FromMinutes(10));
         var blockCache = settings.Bytes("Storage:BlockCache", CacheSizes.BlockCache(neighbours), 1L << 20, 1L << 40);
         var rowCache = settings.Bytes("Storage:RowCache", CacheSizes.RowCache(neighbours), 0, 1L << 40);
@@ -163,6 +165,7 @@ public static class HostOptionsReader
             MetricsAddress = addresses.Metrics,
             DynamoAddress = addresses.Dynamo,
             Doubts = settings.Doubts,
+            Remarks = settings.Remarks,
         };
         if (problems.Count > 0 || clusterName is null || dataDirectory is null || cql is null || peer is null || localAdmin is null)
         {
@@ -218,7 +221,7 @@ public static class HostOptionsReader
             BlockCacheBytes = blockCache,
             RowCacheBytes = rowCache,
             Cores = Math.Max(1, Environment.ProcessorCount / neighbours),
-            NodesOnMachine = neighbours,
+            NodesOnDisk = onDisk,
             Sync = sync,
             SyncInterval = syncInterval,
             BootIdFile = bootIdFile,
@@ -428,4 +431,7 @@ public sealed record StartTargets(string? ClusterName, string? DataDirectory, IP
 
     /// <summary>Configuration warnings that do not prevent startup, one line each.</summary>
     public IReadOnlyList<string> Doubts { get; init; } = [];
+
+    /// <summary>Warnings about settings that a working node may have to keep. Unlike doubts, they do not fail a check.</summary>
+    internal IReadOnlyList<string> Remarks { get; init; } = [];
 }

@@ -17,6 +17,9 @@ internal sealed class SettingReader(IReadOnlyDictionary<string, Setting> setting
     /// <summary>Warnings about settings that are probably unintended but do not prevent startup.</summary>
     public List<string> Doubts { get; } = [];
 
+    /// <summary>Warnings about settings that a working node may have to keep.</summary>
+    public List<string> Remarks { get; } = [];
+
     public string? RequiredText(string key)
     {
         var text = Text(key, "");
@@ -203,6 +206,8 @@ internal sealed class SettingReader(IReadOnlyDictionary<string, Setting> setting
 
     /// <summary>Records a warning about a setting that may be valid in some setups, or may become valid while the node runs.</summary>
     public void Doubt(string key, string problem) => Doubts.Add(Line(key, problem));
+
+    public void Remark(string key, string problem) => Remarks.Add(Line(key, problem));
 
     public bool IsGiven(string key) => settings.ContainsKey(key);
 

@@ -75,7 +75,7 @@ public static partial class NodeHost
         int exitCode;
         using (var logging = CreateLogging(options))
         {
-            foreach (var doubt in targets.Doubts)
+            foreach (var doubt in targets.Doubts.Concat(targets.Remarks))
             {
                 LogDoubt(logging.CreateLogger("Coterie.Host"), doubt);
             }
@@ -135,6 +135,11 @@ public static partial class NodeHost
     {
         var lines = problems.Union(nodes.SelectMany(static node => node.Targets.Doubts)).ToList();
         lines.ForEach(static line => Console.Error.WriteLine($"coterie: {line}"));
+        foreach (var remark in nodes[0].Targets.Remarks)
+        {
+            Console.Error.WriteLine($"coterie: warning: {remark}");
+        }
+
         return lines.Count == 0 ? ExitCodes.Success : ExitCodes.Configuration;
     }
 

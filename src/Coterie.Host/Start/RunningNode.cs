@@ -97,7 +97,7 @@ internal sealed partial class RunningNode : IAsyncDisposable
                 BlockCacheBytes = options.BlockCacheBytes,
                 OpenFilesMax = descriptors.OpenTables,
                 Cores = options.Cores,
-                StoresOnDisk = options.NodesOnMachine,
+                StoresOnDisk = options.NodesOnDisk,
             },
             RowMerge.Merge,
             logging.CreateLogger<RocksEngine>());
