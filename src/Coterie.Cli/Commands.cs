@@ -42,6 +42,7 @@ internal static class Commands
         RepairCommand.Create(),
         ResetFloorsCommand.Create(),
         SnapshotCommand.Create(),
+        DeclareRollbackCommand.Create(),
         UndropCommand.Create(),
         BackupCommand.Create(),
         RestoreCommand.Create(),

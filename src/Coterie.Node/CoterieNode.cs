@@ -55,7 +55,7 @@ public sealed class CoterieNode : IAsyncDisposable
     private CoordinatorRuntime? _coordinator;
     private CqlFrontend? _frontend;
     private LossWatch? _lossWatch;
-    private RollbackBreak? _rollback;
+    private RollbackRecorder? _rollback;
     private volatile bool _hasStarted;
     private volatile bool _isStopping;
 
@@ -78,7 +78,7 @@ public sealed class CoterieNode : IAsyncDisposable
     {
         HasStarted = _hasStarted,
         IsStopping = _isStopping,
-        StoreHold = _cluster is { StoreWatch.IsOld: true } ? OldStore : null,
+        StoreHold = OldStore,
         Obstacle = _cluster?.JoinObstacle ?? _rollback?.Obstacle,
         IsDeparting = _cluster is { Context.Gate.IsClosed: true },
         Sickness = Liveness?.Health.RefusalCause,
@@ -87,8 +87,14 @@ public sealed class CoterieNode : IAsyncDisposable
     /// <inheritdoc cref="ServiceStatus.IsUp"/>
     public bool IsServing => Status.IsUp;
 
-    /// <summary>Describes why the node's store is old and what it waits for; null unless it is known to be old.</summary>
-    public string? OldStore => _cluster?.StoreWatch.OldStore;
+    /// <inheritdoc cref="OldStoreWatch.Hold"/>
+    public StoreHold? StoreHold => _cluster?.StoreWatch.Hold;
+
+    /// <summary>The reason of <see cref="StoreHold"/>.</summary>
+    public string? OldStore => StoreHold?.Reason;
+
+    /// <inheritdoc cref="OldStoreWatch.Accusers"/>
+    public IReadOnlyList<NodeId> Accusers => _cluster?.StoreWatch.Accusers ?? [];
 
     /// <summary>Completes with the error if the node hits a fatal one. The node then shuts itself down.</summary>
     public Task<Exception> Failed => _failed.Task;
@@ -276,7 +282,7 @@ public sealed class CoterieNode : IAsyncDisposable
         _context.Start(cluster.Drops);
         await cluster.WaitForTokensAsync(linked.Token);
 
-        // After a rollback, the feeds get their break before any client can use an earlier cursor.
+        // A rollback is recorded, and the feeds get their break, before any client can use an earlier cursor.
         if (_rollback is { } rollback)
         {
             _context.Start(rollback);
@@ -296,6 +302,9 @@ public sealed class CoterieNode : IAsyncDisposable
             _context.Start(schedule);
         }
     }
+
+    /// <summary>Stops the node so that the host restarts it, after an operator has declared its store part of a rollback.</summary>
+    public void RestartForRollback() => Fail(new TimelineChangedException("An operator has declared a rollback."));
 
     /// <summary>Starts one of the host's loops, with the node's own failure handling. The caller disposes of it.</summary>
     public void Supervise(BackgroundLoop loop) => _context.Start(loop);
@@ -320,7 +329,7 @@ public sealed class CoterieNode : IAsyncDisposable
         while (true)
         {
             var cluster = _cluster = new ClusterRuntime(_context, Id, clock, HasItsData);
-            _rollback = _context.Parts.IsFromSnapshot ? new RollbackBreak(_context, cluster.Metadata) : null;
+            _rollback = await RollbackRecorder.PrepareAsync(_context, cluster);
             var deletes = ReplicaRuntime.LoadDeletes(_context, cluster);
             await _losses.RecordLostWritesAsync(deletes);
             var replica = _replica = new ReplicaRuntime(_context, cluster, deletes);
@@ -332,7 +341,7 @@ public sealed class CoterieNode : IAsyncDisposable
             catch (LostIdentityException lost)
             {
                 await cluster.DisposeAsync();
-                await _losses.AdoptIdentityAsync(lost.Member);
+                await _losses.AdoptIdentityAsync(lost.Member, lost.Timeline);
                 Id = lost.Member;
             }
         }
@@ -395,7 +404,8 @@ public sealed class CoterieNode : IAsyncDisposable
     {
         if (_failed.TrySetResult(error))
         {
-            if (error is LeftClusterException or SecondClusterException or ReplacedStoreException or OldStoreException)
+            if (error is LeftClusterException or SecondClusterException or ReplacedStoreException or OldStoreException
+                or TimelineChangedException)
             {
                 _context.Log.Left(error.Message);
             }

@@ -39,11 +39,20 @@ public sealed record NodeParts
     /// <summary>Whether the machine crashed with unsynced writes, so acknowledged ones may be lost. See <see cref="SyncMark"/>.</summary>
     public bool MayHaveLostWrites { get; init; }
 
-    /// <summary>Whether the store was a snapshot, and <see cref="RollbackRecorded"/> has not been called for it yet.</summary>
-    public bool IsFromSnapshot { get; init; }
+    /// <summary>The store's <see cref="Storage.Rocks.SnapshotMark"/>; null if it has none.</summary>
+    public string? SnapshotMark { get; init; }
 
-    /// <summary>Called once the feeds of a store that was a snapshot have their break.</summary>
-    public Action? RollbackRecorded { get; init; }
+    /// <summary>Called once the store itself says all that its mark did.</summary>
+    public Action? RemoveSnapshotMark { get; init; }
+
+    /// <summary>The id that <see cref="StoreHeld"/> has reported, if <see cref="Confirmed"/> has not been called since.</summary>
+    public NodeId? FormerMember { get; init; }
+
+    /// <summary>Called with the node's id when its store is held out of service. Must not throw.</summary>
+    public Action<NodeId>? StoreHeld { get; init; }
+
+    /// <summary>Whether an earlier store lies beside this one. Deleting that frees space at less cost than discarding dropped data.</summary>
+    public Func<bool> HasStoreSetAside { get; init; } = static () => false;
 
     /// <summary>Called once per start, as soon as the node is a cluster member. It returns before clients are served.</summary>
     public Action<ClusterId>? Joined { get; init; }

@@ -33,7 +33,7 @@ public sealed class RocksSnapshotTests : IAsyncDisposable
         await _engine.SnapshotAsync("monday");
         using var temporary = await _engine.TemporarySnapshotAsync();
         string[] stores = [Path.Combine(Root, "monday"), temporary.Path, _store.Path];
-        Assert.Equal([true, false, false], stores.Select(SnapshotMark.IsIn));
+        Assert.Equal(["monday", null, null], stores.Select(SnapshotMark.In));
     }
 
     [Theory]

@@ -6,7 +6,7 @@ namespace Coterie.Cli.Members;
 internal static class Removal
 {
     /// <returns>Null if the operator confirmed. Otherwise the exit code, after printing the reason.</returns>
-    public static async Task<int?> ConfirmAsync(bool isConfirmed, string question)
+    public static async Task<int?> ConfirmAsync(bool isConfirmed, string question, string otherwise = "nothing was removed")
     {
         if (isConfirmed)
         {
@@ -15,11 +15,11 @@ internal static class Removal
 
         if (Console.IsInputRedirected)
         {
-            return await RefuseAsync("nothing was removed: confirm with --yes", ExitCodes.Usage);
+            return await RefuseAsync($"{otherwise}: confirm with --yes", ExitCodes.Usage);
         }
 
         Console.Write($"{question} (yes or no) ");
-        return Console.ReadLine()?.Trim() is "yes" or "y" ? null : await RefuseAsync("nothing was removed", ExitCodes.Failure);
+        return Console.ReadLine()?.Trim() is "yes" or "y" ? null : await RefuseAsync(otherwise, ExitCodes.Failure);
     }
 
     public static async Task<int> RefuseAsync(string why, int exitCode)

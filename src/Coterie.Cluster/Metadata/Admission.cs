@@ -16,6 +16,9 @@ public sealed class Admission(MetadataService metadata, MemberSearch search, ILo
 {
     private const int ProblemBytesMax = 64 * 1024;
 
+    /// <summary>Whether a rollback is not recorded yet. A node that was admitted meanwhile would seem to have missed it.</summary>
+    public Func<bool> IsRollingBack { get; init; } = static () => false;
+
     public void Handle(in Request request)
     {
         try
@@ -95,6 +98,7 @@ public sealed class Admission(MetadataService metadata, MemberSearch search, ILo
         try
         {
             (var gone, problem, isFinal) = await ReplacedAsync(node, replaced);
+            problem ??= IsRollingBack() ? "the cluster has not recorded its rollback yet" : null;
             if (neighbour is null && listed is [var first, ..] && NodeNames.Find([node], first) is null)
             {
                 problem ??= $"{first}, which is on the same machine, must become a member first";

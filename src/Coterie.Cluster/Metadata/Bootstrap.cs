@@ -99,7 +99,10 @@ public sealed class Bootstrap(
         ThrowIfAny(BootstrapChecks.Problems(resolved, answers));
         if (BootstrapChecks.LostIdentity(answers) is { } lost)
         {
-            await ResumeIdentityAsync(lost, [.. resolved.AllNodes.Union(targets).OfType<IPEndPoint>()], cancellationToken);
+            if (await MayResumeAsync(lost, [.. resolved.AllNodes.Union(targets).OfType<IPEndPoint>()], cancellationToken))
+            {
+                throw new LostIdentityException(lost, hellos.LatestTimeline(answers));
+            }
         }
         else if (answers.Find(IsMember).Address is { } member)
         {
@@ -142,9 +145,9 @@ public sealed class Bootstrap(
             ? caller
             : null;
 
-    /// <summary>Returns only if a named node must wait, as a new pod does while the old one still runs.</summary>
-    /// <exception cref="LostIdentityException">The member does not run elsewhere, so this node may take its identity.</exception>
-    private async Task ResumeIdentityAsync(NodeId member, List<IPEndPoint> peers, CancellationToken cancellationToken)
+    /// <summary>Whether the member runs nowhere else. False if a named node must wait, as a new pod does while the old one runs.</summary>
+    /// <exception cref="BootstrapException">The member runs elsewhere, and this node has no name.</exception>
+    private async Task<bool> MayResumeAsync(NodeId member, List<IPEndPoint> peers, CancellationToken cancellationToken)
     {
         // A node at the member's own address already has some evidence that the member is gone. A name gives none.
         var isNamed = settings.Self.Name is not null;
@@ -156,16 +159,16 @@ public sealed class Bootstrap(
                 var problem = AddressUpdater.DuplicateMemberMessage(member, there, settings.Self.PeerAddress);
                 Obstacle = isNamed ? $"a member with its name still runs at {there}" : throw new BootstrapException(problem);
                 Warn([problem]);
-                return;
+                return false;
             }
 
             if (isNamed && reached == 0)
             {
-                return;
+                return false;
             }
         }
 
-        throw new LostIdentityException(member);
+        return true;
     }
 
     /// <summary>Asks a member to admit this node.</summary>

@@ -23,6 +23,9 @@ public sealed record BootstrapSettings(NodeInfo Self, string ClusterName, Immuta
     /// <summary>Whether this node was a member and lost its store. If so, it only rejoins, and never bootstraps a cluster.</summary>
     public bool HasBeenMember { get; init; }
 
+    /// <summary>The member whose store was taken out of service in this data directory. An empty node resumes it at any address.</summary>
+    public NodeId? FormerMember { get; init; }
+
     /// <summary>Whether this node joins an existing cluster instead of bootstrapping one.</summary>
     public bool Joins { get; init; }
 

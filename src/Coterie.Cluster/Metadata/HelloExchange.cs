@@ -63,20 +63,31 @@ public sealed class HelloExchange(
         BootstrapSettings settings, IEnumerable<EndPoint> targets, CancellationToken cancellationToken)
     {
         var own = Hello(settings, metadata.Current);
+
+        // Asking under the former member's id shows whether the cluster still has that member, which its address alone may not.
+        var former = metadata.HasRecoveredVotes && settings.Replaces.Length == 0 ? settings.FormerMember : null;
         var peers = targets.OfType<IPEndPoint>().Except([settings.Self.PeerAddress]).ToList();
         var replies = await Task.WhenAll(peers.Select(peer => messenger.IntroduceAsync(
-            settings.Self, peer, Verb.Hello, node => (own with { Node = node }).ToBytes(), AnswerTimeout, cancellationToken)));
+            settings.Self, peer, Verb.Hello, Encode, AnswerTimeout, cancellationToken)));
         var answers = new List<(IPEndPoint, HelloMessage)>();
         foreach (var (peer, reply) in peers.Zip(replies))
         {
             if (reply.Status == ReplyStatus.Ok && TryDecode(reply.Body, peer.ToString()) is { } hello)
             {
-                answers.Add((peer, hello));
+                var isFormer = former is not null && hello.KnowsReceiver;
+                answers.Add((peer, isFormer ? hello with { KnowsReceiver = false, MemberThere = former } : hello));
             }
         }
 
         return answers;
+
+        byte[] Encode(NodeInfo node) => (own with { Node = node with { Id = former ?? node.Id } }).ToBytes();
     }
+
+    /// <summary>The latest timeline among the nodes that have answered. A recorded one goes before one that is pending.</summary>
+    internal Timeline? LatestTimeline(List<(IPEndPoint Address, HelloMessage Hello)> answers) => answers
+        .Select(answer => messenger.PeerTimelines.Of(answer.Hello.Node.Id))
+        .MaxBy(static timeline => (timeline?.Last.Time, timeline?.Pending is null));
 
     private static HelloMessage Hello(BootstrapSettings settings, ClusterMetadata current) =>
         new(settings.Self, current.ClusterId, settings.ClusterName, settings.ListHash, KnowsReceiver: false)

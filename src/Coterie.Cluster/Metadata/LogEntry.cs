@@ -16,6 +16,13 @@ internal readonly record struct LogEntry(Guid Id, MetadataChange Change) : IWrit
         destination.Write(MetadataCodec.Encode(Change));
     }
 
+    /// <exception cref="MalformedDataException">There are too few bytes.</exception>
+    public static Guid IdOf(ReadOnlySpan<byte> source)
+    {
+        var reader = new ByteReader(source);
+        return reader.ReadGuid();
+    }
+
     /// <exception cref="MalformedDataException">The bytes were not produced by <see cref="Write"/>.</exception>
     public static LogEntry Read(ReadOnlySpan<byte> source)
     {

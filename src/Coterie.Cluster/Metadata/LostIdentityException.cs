@@ -1,7 +1,13 @@
+using Coterie.Cluster.Transport;
+
 namespace Coterie.Cluster.Metadata;
 
-/// <summary>The cluster lists a different node id at this node's peer address, which means that this node lost its store and its id.</summary>
-public sealed class LostIdentityException(NodeId member) : Exception($"This node is {member}, and has lost its store.")
+/// <summary>The cluster knows this node by another id, which means that this node lost its store and its id.</summary>
+/// <param name="timeline">The cluster's timeline; null if its members run an earlier version.</param>
+public sealed class LostIdentityException(NodeId member, Timeline? timeline = null)
+    : Exception($"This node is {member}, and has lost its store.")
 {
     public NodeId Member { get; } = member;
+
+    public Timeline? Timeline { get; } = timeline;
 }

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Coterie.Cluster.Metadata.View;
 using Coterie.Model.Formats;
 using Coterie.Model.Metadata;
@@ -23,6 +24,9 @@ internal sealed class MetadataLog : IMetadataView, IDisposable
     private readonly MetadataLogOptions _options;
     private readonly SemaphoreSlim _mutex = new(1, 1);
     private readonly SemaphoreSlim _preparing = new(1, 1);
+
+    /// <summary>The ids of the stored entries. Handshakes compare them, and must not wait for the disk.</summary>
+    private readonly ConcurrentDictionary<Epoch, Guid> _ids = new();
     private volatile ClusterMetadata _current;
     private volatile AwaitedEntry? _awaited;
 
@@ -59,6 +63,11 @@ internal sealed class MetadataLog : IMetadataView, IDisposable
             }
         }
 
+        for (var epoch = _firstKept; epoch <= _current.Epoch; epoch = epoch.Next)
+        {
+            _ids[epoch] = Entry(epoch) is { } kept ? LogEntry.IdOf(kept) : Guid.Empty;
+        }
+
         _prepared = HasAcceptedLaterLevel(_current.Epoch.Next) ? _current.Epoch.Next : Epoch.Zero;
     }
 
@@ -71,6 +80,9 @@ internal sealed class MetadataLog : IMetadataView, IDisposable
 
     /// <summary>The decided entry of an epoch; null if it is unknown here or has been truncated.</summary>
     public byte[]? Entry(Epoch epoch) => _store.Get($"log/{epoch}");
+
+    /// <inheritdoc cref="IEpochGate.EntryAt"/>
+    public Guid IdAt(Epoch epoch) => _ids.GetValueOrDefault(epoch);
 
     /// <summary>Starts watching for the entry with this id, whichever node delivers it. Only one entry is watched at a time.</summary>
     public AwaitedEntry Await(Guid id) => _awaited = new AwaitedEntry(id);
@@ -111,6 +123,7 @@ internal sealed class MetadataLog : IMetadataView, IDisposable
 
             await PrepareFor(entry.Change);
             await _store.PutAsync($"log/{epoch}", encoded);
+            _ids[epoch] = entry.Id;
             Apply(entry);
             await TryTruncateAsync();
             return true;
@@ -250,6 +263,7 @@ internal sealed class MetadataLog : IMetadataView, IDisposable
         var dropped = new List<string>();
         for (var epoch = _firstKept; epoch < snapshot.FirstKept && epoch <= last; epoch = epoch.Next)
         {
+            _ids.TryRemove(epoch, out _);
             dropped.Add($"log/{epoch}");
             dropped.Add(DurableAcceptor.StoreKey(InstanceKey.Of(epoch)));
         }

@@ -79,6 +79,8 @@ public sealed class MetadataService : IMetadataView, IMetadataChanger, IEpochGat
 
     Epoch IEpochGate.LeastPlaced => _log.Current.Ring.LeastPlaced;
 
+    Guid IEpochGate.EntryAt(Epoch epoch) => _log.IdAt(epoch);
+
     /// <summary>Whether an empty node has taken this member's identity since this store last had it.</summary>
     public bool IsReplaced => _recovery.IsReplaced(_self.Id, _log.Current);
 

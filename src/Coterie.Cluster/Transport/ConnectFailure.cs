@@ -28,6 +28,12 @@ public enum ConnectFailureKind
 
     /// <summary>The two clocks are further apart than is allowed.</summary>
     Clock,
+
+    /// <summary>The peer has missed a rollback that the connecting node has recorded.</summary>
+    Abandoned,
+
+    /// <summary>The two stores belong to different histories of the cluster in any other way.</summary>
+    OtherHistory,
 }
 
 /// <summary>Why a connection to a peer could not be opened. It lets an operator tell a dead peer from one that is running.</summary>
@@ -36,7 +42,8 @@ public sealed record ConnectFailure(ConnectFailureKind Kind, string Detail)
 {
     /// <summary>Whether the peer itself has answered, so that it is running.</summary>
     public bool IsFromPeer =>
-        Kind is ConnectFailureKind.Closed or ConnectFailureKind.Certificate or ConnectFailureKind.Version or ConnectFailureKind.Clock;
+        Kind is ConnectFailureKind.Closed or ConnectFailureKind.Certificate or ConnectFailureKind.Version or ConnectFailureKind.Clock
+            or ConnectFailureKind.Abandoned or ConnectFailureKind.OtherHistory;
 
     /// <summary>Classifies an attempt that ended before both handshakes were exchanged.</summary>
     /// <param name="connection">Null if no connection was made.</param>
@@ -62,8 +69,20 @@ public sealed record ConnectFailure(ConnectFailureKind Kind, string Detail)
         _ when expected is { } peer && peer != theirs.NodeId => OtherNode(theirs),
         HandshakeRefusal.Version => new(ConnectFailureKind.Version, DescribeVersions(ours, theirs)),
         HandshakeRefusal.ClockSkew => new(ConnectFailureKind.Clock, DescribeSkew(Handshake.Skew(ours, theirs))),
+        HandshakeRefusal.OtherLog => new(ConnectFailureKind.OtherHistory, "its metadata log differs from the connecting node's"),
+        HandshakeRefusal.OtherTimeline => OfPeer(theirs.Timeline.GetValueOrDefault().ConflictWith(ours.Timeline.GetValueOrDefault())),
         HandshakeRefusal.Full => new(ConnectFailureKind.Closed, "it has too many connections"),
         _ => OtherNode(theirs),
+    };
+
+    /// <param name="conflict">The conflict as the peer sees it.</param>
+    private static ConnectFailure OfPeer(TimelineConflict conflict) => conflict switch
+    {
+        TimelineConflict.MissedRollback or TimelineConflict.MissedRollbackByClock =>
+            new(ConnectFailureKind.Abandoned, "its store has missed a rollback of the cluster"),
+        TimelineConflict.PeerLacksSnapshot => new(ConnectFailureKind.OtherHistory, "it has started on a snapshot that its peer is not on"),
+        TimelineConflict.PeerIsOnSnapshot => new(ConnectFailureKind.OtherHistory, "it has not started on the connecting node's snapshot"),
+        _ => new(ConnectFailureKind.OtherHistory, "it has taken part in a rollback that the connecting node has missed"),
     };
 
     private static ConnectFailure OtherNode(in Handshake theirs) =>

@@ -5,6 +5,8 @@ using System.IO.Pipelines;
 using System.Net;
 using System.Net.Sockets;
 using Coterie.Model.Formats;
+using Coterie.Model.Metadata;
+using Coterie.Model.Wire;
 
 namespace Coterie.Cluster.Transport;
 
@@ -43,10 +45,17 @@ public readonly record struct Handshake(
     private const byte FirstByteOfTls = 0x16;
     private const int FlagsAt = EncodedBytes - ChecksumBytes;
     private const int ListensAtAt = FlagsAt + 1;
+    private const int TimelineBytes = Transport.Timeline.Bytes + 16;
     private const int PrefixBytes = 10;
     private const int EncodedBytesMax = 512;
 
     private static ReadOnlySpan<byte> Magic => "COTERIE\n"u8;
+
+    /// <summary>The timeline of the sender's store. Null if the store is empty, before 0.13.0, and without <see cref="ListensAt"/>.</summary>
+    public Timeline? Timeline { get; init; }
+
+    /// <summary>The id of the sender's metadata log entry at <see cref="Epoch"/>; empty if it has none. Sent with the timeline.</summary>
+    public Guid LastEntry { get; init; }
 
     /// <summary>The greatest format level that the sender reads.</summary>
     public FormatLevel Reads => new((ushort)Math.Max(VersionMax - 1, 0));
@@ -55,7 +64,9 @@ public readonly record struct Handshake(
     public FormatLevel Speaks => new((ushort)Math.Max(VersionMin - 1, 0));
 
     /// <summary>The encoded size. The flags byte is present only if a flag is set or a field follows it.</summary>
-    private int Size => ListensAt is { } address ? EncodedBytes + 1 + AddressBytes(address) : Flags != 0 ? EncodedBytes + 1 : EncodedBytes;
+    private int Size => ListensAt is { } address ? EncodedBytes + 1 + AddressBytes(address) + (Timeline is null ? 0 : TimelineBytes)
+        : Flags != 0 ? EncodedBytes + 1
+        : EncodedBytes;
 
     private byte Flags => (byte)((HoldsFormatLevel ? HoldsFormatLevelFlag : 0) | (TimeWasConfirmed ? TimeWasConfirmedFlag : 0));
 
@@ -83,6 +94,12 @@ public readonly record struct Handshake(
         if (ListensAt is { } address)
         {
             Encode(address, destination[ListensAtAt..]);
+            if (Timeline is { } timeline)
+            {
+                var rest = destination[(ListensAtAt + AddressBytes(address))..];
+                timeline.ToBytes().CopyTo(rest);
+                LastEntry.TryWriteBytes(rest[Transport.Timeline.Bytes..], bigEndian: true, out _);
+            }
         }
 
         var checksumAt = Size - ChecksumBytes;
@@ -170,7 +187,7 @@ public readonly record struct Handshake(
             throw new MalformedDataException("A handshake with a field out of range.");
         }
 
-        return new Handshake(
+        var handshake = new Handshake(
             BinaryPrimitives.ReadUInt16BigEndian(bytes[10..]),
             BinaryPrimitives.ReadUInt16BigEndian(bytes[12..]),
             connection,
@@ -183,6 +200,14 @@ public readonly record struct Handshake(
             bytes.Length > EncodedBytes && (bytes[FlagsAt] & HoldsFormatLevelFlag) != 0,
             bytes.Length > EncodedBytes + 1 ? DecodeAddress(bytes[ListensAtAt..^ChecksumBytes]) : null,
             bytes.Length > EncodedBytes && (bytes[FlagsAt] & TimeWasConfirmedFlag) != 0);
+        var rest = handshake.ListensAt is { } address ? bytes[(ListensAtAt + AddressBytes(address))..^ChecksumBytes] : [];
+        if (rest.Length < TimelineBytes)
+        {
+            return handshake;
+        }
+
+        var reader = new ByteReader(rest);
+        return handshake with { Timeline = Transport.Timeline.Read(ref reader), LastEntry = reader.ReadGuid() };
     }
 
     /// <summary>

@@ -25,4 +25,10 @@ public enum HandshakeRefusal : byte
 
     /// <summary>The peer is not a Coterie node, or its handshake is corrupt. Never sent to the peer.</summary>
     Malformed = 7,
+
+    /// <summary>One store has been through a rollback that the other has not. Sent only to a peer that has named its timeline.</summary>
+    OtherTimeline = 8,
+
+    /// <summary>The two metadata logs differ at one epoch. Sent only to a peer that has named its timeline.</summary>
+    OtherLog = 9,
 }

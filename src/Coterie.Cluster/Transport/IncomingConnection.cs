@@ -15,6 +15,7 @@ internal sealed class IncomingConnection(
 
     private Handshake _theirs;
     private Epoch _lastEpoch;
+    private Epoch _judgedAt;
 
     public NodeId Peer { get; private set; }
 
@@ -99,6 +100,7 @@ internal sealed class IncomingConnection(
         }
 
         context.CheckLevel(_theirs, header.Epoch);
+        context.Timelines.Recheck(_theirs, ref _judgedAt);
         if (header.Epoch != _lastEpoch)
         {
             RecordEpoch(header.Epoch);
@@ -163,7 +165,7 @@ internal sealed class IncomingConnection(
         using var abort = deadline.Token.Register(static state => ((INetworkConnection)state!).Abort(), connection);
         var theirs = await Handshake.ReceiveAsync(connection.Input, deadline.Token);
         var ours = context.OwnHandshake(theirs.Class, HandshakeRefusal.None);
-        var refusal = Handshake.Judge(ours, theirs, null, context.Options.ClockSkewMax);
+        var refusal = context.Timelines.Judge(ours, theirs, Handshake.Judge(ours, theirs, null, context.Options.ClockSkewMax), isReply: false);
         Peer = theirs.NodeId;
         _theirs = theirs;
         OtherCluster = refusal == HandshakeRefusal.WrongCluster ? theirs.ListensAt : null;

@@ -73,6 +73,8 @@ public sealed class Messenger : IMessenger, IPeerLinks, IAsyncDisposable
 
     public StoreGate StoreGate => _context.StoreGate;
 
+    public PeerTimelines PeerTimelines => _context.PeerTimelines;
+
     /// <summary>The highest metadata epoch that any peer has reported, and that peer.</summary>
     public (NodeId Peer, Epoch Epoch) LatestEpoch => _context.Epochs.Latest;
 
@@ -123,7 +125,7 @@ public sealed class Messenger : IMessenger, IPeerLinks, IAsyncDisposable
             _local.Send(verb, body, timeout, sink, slot, now, placed);
             SweepAt(_context.Clock.After(now, timeout));
         }
-        else if (_context.StoreGate.Allows(target, verb) && _links.Find(target, VerbTable.ConnectionOf(verb)) is { } link)
+        else if (_context.StoreGate.MaySend(target, verb) && _links.Find(target, VerbTable.ConnectionOf(verb)) is { } link)
         {
             link.Send(verb, body, timeout, sink, slot, now, placed);
             SweepAt(_context.Clock.After(now, timeout));

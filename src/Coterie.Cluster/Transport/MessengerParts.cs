@@ -24,6 +24,9 @@ public sealed record MessengerParts
     /// <summary>Called once if a handler or reply sink hits a broken invariant. The node's owner must then stop it.</summary>
     public required Action<Exception> Broken { get; init; }
 
+    /// <summary>Returns the timeline of this node's store; null while the store is empty, and so fits any.</summary>
+    public Func<Timeline?> Timeline { get; init; } = static () => null;
+
     public TransportOptions Options { get; init; } = new();
 
     /// <summary>The highest format level that this program reads.</summary>

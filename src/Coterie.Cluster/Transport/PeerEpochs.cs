@@ -10,6 +10,9 @@ internal sealed class PeerEpochs
     /// <summary>Called only when the epoch seen on a connection changes, not for each frame.</summary>
     public void Record(NodeId peer, Epoch epoch) => _epochs.AddOrUpdate(peer, static (_, now) => now, static (_, before, now) => now > before ? now : before, epoch);
 
+    /// <summary>Call it if the peer's epoch is not one of this node's log, so that no catch-up waits for it.</summary>
+    public void Forget(NodeId peer) => _epochs.TryRemove(peer, out _);
+
     /// <summary>The peer with the highest epoch; the default value if no peer has reported one.</summary>
     public (NodeId Peer, Epoch Epoch) Latest => _epochs.Select(static one => (one.Key, one.Value)).DefaultIfEmpty().MaxBy(static one => one.Value);
 

@@ -16,6 +16,8 @@ internal sealed class PeerSession(TransportContext context, PeerLink link, IPEnd
     private INetworkConnection? _connection;
     private volatile bool _aborted;
     private Epoch _lastEpoch;
+    private Epoch _judgedAt;
+    private Handshake _theirs;
     private volatile bool _hasAnswered;
     private long _silentSince;
     private long _largeBytesThen;
@@ -26,7 +28,7 @@ internal sealed class PeerSession(TransportContext context, PeerLink link, IPEnd
     public NodeId Peer { get; private set; }
 
     /// <summary>The peer's handshake; set once the session is established.</summary>
-    public Handshake Theirs { get; private set; }
+    public Handshake Theirs => _theirs;
 
     /// <summary>How far the peer's wall clock was ahead at the handshake.</summary>
     public TimeSpan Skew { get; private set; }
@@ -131,7 +133,8 @@ internal sealed class PeerSession(TransportContext context, PeerLink link, IPEnd
             throw new MalformedDataException("A request came on a connection that carries answers.");
         }
 
-        context.CheckLevel(Theirs, header.Epoch);
+        context.CheckLevel(_theirs, header.Epoch);
+        context.Timelines.Recheck(_theirs, ref _judgedAt);
         if (header.Epoch != _lastEpoch)
         {
             RecordEpoch(header.Epoch);
@@ -197,8 +200,9 @@ internal sealed class PeerSession(TransportContext context, PeerLink link, IPEnd
         var theirs = await Handshake.ReceiveAsync(connection.Input, cancellation);
         ours = context.OwnHandshake(link.Class, HandshakeRefusal.None);
         var refusal = Handshake.JudgeReply(ours, theirs, link.Expected, context.Options.ClockSkewMax);
+        refusal = context.Timelines.Judge(ours, theirs, refusal, isReply: true);
         Peer = theirs.NodeId;
-        Theirs = theirs;
+        _theirs = theirs;
         Skew = Handshake.Skew(ours, theirs);
         if (refusal == HandshakeRefusal.ClockSkew)
         {
@@ -209,7 +213,11 @@ internal sealed class PeerSession(TransportContext context, PeerLink link, IPEnd
         {
             Failure = ConnectFailure.Of(refusal, ours, theirs, link.Expected);
             link.Refused(refusal, theirs.Refusal == HandshakeRefusal.None ? "this node" : "the other", ours, theirs);
-            context.CheckReadable(ours, theirs);
+            if (refusal != HandshakeRefusal.OtherTimeline)
+            {
+                context.CheckReadable(ours, theirs);
+            }
+
             return refusal;
         }
 

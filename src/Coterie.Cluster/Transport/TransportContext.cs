@@ -36,6 +36,10 @@ internal sealed class TransportContext(MessengerParts parts)
 
     public StoreGate StoreGate { get; } = new();
 
+    public PeerTimelines PeerTimelines { get; } = new();
+
+    public TimelineCheck Timelines => new(this, parts.Timeline);
+
     /// <summary>See <see cref="Messenger.AnswersMembers"/>.</summary>
     public bool AnswersMembers
     {
@@ -52,7 +56,7 @@ internal sealed class TransportContext(MessengerParts parts)
     private FormatLevel LeastSpoken =>
         Addresses.FormatLevel > parts.ProgramLevel.LeastWritten ? Addresses.FormatLevel : parts.ProgramLevel.LeastWritten;
 
-    public Handshake OwnHandshake(ConnectionClass connection, HandshakeRefusal refusal) => new(
+    public Handshake OwnHandshake(ConnectionClass connection, HandshakeRefusal refusal) => Timelines.AddTo(new(
         Handshake.VersionOf(LeastSpoken),
         Handshake.VersionOf(parts.ProgramLevel),
         connection,
@@ -64,7 +68,7 @@ internal sealed class TransportContext(MessengerParts parts)
         Clock.WireTime(Clock.Now),
         parts.HoldsFormatLevel,
         Address,
-        TimeWasConfirmed: Time is ClusterClock { WasConfirmed: true });
+        TimeWasConfirmed: Time is ClusterClock { WasConfirmed: true }));
 
     /// <summary>Returns the handshake to send, which states the cluster's format level instead of this program's minimum. If a program too new for its cluster
     /// sent its own minimum, the other members would stop permanently (<see cref="CheckReadable"/>). This way, the new program refuses their connections
@@ -78,7 +82,11 @@ internal sealed class TransportContext(MessengerParts parts)
     /// <summary>Records the epoch and address from a peer's handshake.</summary>
     public void RecordHandshake(in Handshake theirs)
     {
-        Epochs.Record(theirs.NodeId, theirs.Epoch);
+        if (PeerTimelines.ConflictWith(theirs.NodeId) == TimelineConflict.None)
+        {
+            Epochs.Record(theirs.NodeId, theirs.Epoch);
+        }
+
         if (theirs.ListensAt is { } address)
         {
             Announced.Record(theirs.NodeId, address);

@@ -19,7 +19,7 @@ internal sealed class VerbDispatcher(TransportContext context)
             return;
         }
 
-        if (!context.StoreGate.Allows(request.From, request.Verb))
+        if (!context.StoreGate.MayHandle(request.From, request.Verb))
         {
             request.Reply.Send(ReplyStatus.Overloaded, []);
             return;

@@ -17,6 +17,22 @@ internal static class NodeFiles
     /// <summary>Whether the node has been a member and has not left, even if its store is gone.</summary>
     public static bool IsMember(string directory) => File.Exists(Path.Combine(directory, Member)) && !HasLeft(directory);
 
+    /// <summary>The paths of the stores that were set aside, by the node or by an operator. None if the directory cannot be read.</summary>
+    public static List<string> StoresSetAside(string directory)
+    {
+        try
+        {
+            // The pattern also matches the store itself, and the links that a running scrub has made to its files.
+            var stores = Directory.EnumerateDirectories(directory, $"{Store}.*")
+                .Where(static path => Path.GetFileName(path) is not (Store or $"{Store}.scrub"));
+            return [.. stores.Order(StringComparer.Ordinal)];
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return [];
+        }
+    }
+
     public static bool HasLeft(string directory) => File.Exists(Path.Combine(directory, Left));
 
     /// <summary>Whether the node has left, and this <c>RejoinToken</c> does not let it join again.</summary>

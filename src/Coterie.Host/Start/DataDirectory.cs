@@ -23,6 +23,7 @@ internal sealed class DataDirectory : IDisposable
     private const string MemberName = NodeFiles.Member;
     private const string LeftName = NodeFiles.Left;
     private const string TokenName = NodeFiles.Token;
+    private const string FormerName = "coterie.former";
     private const string ScrubName = "coterie.scrubbed";
     private const string AsideInfix = ".corrupt-";
     private const string SecondClusterInfix = ".second-cluster-";
@@ -140,6 +141,30 @@ internal sealed class DataDirectory : IDisposable
         {
             // It is recorded at the next start.
         }
+    }
+
+    /// <summary>The member whose store was held out of service here; null if there is none, or the record is damaged.</summary>
+    public NodeId? FormerMember => Path.Combine(_path, FormerName) is var path && File.Exists(path)
+        && Guid.TryParse(File.ReadAllText(path), out var id) ? new NodeId(id) : null;
+
+    /// <summary>Records the member's id outside the store, so that an empty store resumes it even at a new address.</summary>
+    public void NoteFormerMember(NodeId member)
+    {
+        try
+        {
+            WriteIfChanged(Path.Combine(_path, FormerName), System.Text.Encoding.UTF8.GetBytes($"{member.Value}\n"));
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // Without the record, an empty store is still recognized by its name or its address.
+        }
+    }
+
+    /// <summary>Records that this node is a member with a store that is in service.</summary>
+    public void NoteConfirmed(string token)
+    {
+        File.Delete(Path.Combine(_path, FormerName));
+        NoteToken(token);
     }
 
     /// <summary>Records that this node left its cluster, so that it never serves again, even if no member is reachable.</summary>

@@ -179,8 +179,8 @@ public static partial class NodeHost
                 continue;
             }
 
-            // After these two failures, the node has set its store aside itself.
-            if (failure is not (SecondClusterException or OldStoreException)
+            // After the first two failures, the node has set its store aside itself. After the third, it keeps its store.
+            if (failure is not (SecondClusterException or OldStoreException or TimelineChangedException)
                 && (!isReplaceable || DamageIn(failure) is not { } damage || !TrySetAside(directory, damage, log)))
             {
                 return Describe(failure);
@@ -224,7 +224,7 @@ public static partial class NodeHost
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or StorageFailedException or StorageCorruptException or StorageFullException
             or StorageTooNewException or UnreadableFormatException or BootstrapException or SecondClusterException or ReplacedStoreException
-            or OldStoreException or MalformedDataException or BrokenInvariantException)
+            or OldStoreException or TimelineChangedException or MalformedDataException or BrokenInvariantException)
         {
             // The node did not start, so replacing its store interrupts nothing. The store is unavailable, so ask KnownPeers if other nodes exist.
             return (e, new KnownPeers(directory.PeersPath, options, log).Options().HasOthers);

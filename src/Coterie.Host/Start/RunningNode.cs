@@ -140,8 +140,11 @@ internal sealed partial class RunningNode : IAsyncDisposable
             Logging = logging,
             MayHaveLostWrites = mayHaveLostWrites,
             RaiseFormat = files is null ? null : (level, from) => files.RaiseFormatAfterSnapshotAsync(level, from).AsTask(),
-            IsFromSnapshot = SnapshotMark.IsIn(directory.StorePath),
-            RollbackRecorded = () => SnapshotMark.Remove(directory.StorePath),
+            SnapshotMark = SnapshotMark.In(directory.StorePath),
+            RemoveSnapshotMark = () => SnapshotMark.Remove(directory.StorePath),
+            FormerMember = directory.FormerMember,
+            StoreHeld = directory.NoteFormerMember,
+            HasStoreSetAside = () => NodeFiles.StoresSetAside(options.DataDirectory).Count > 0,
             Questions = _questions,
             Backups = new BackupStorage(new ObjectStoreFactory(options.S3).Open, disk)
             {
@@ -151,7 +154,7 @@ internal sealed partial class RunningNode : IAsyncDisposable
             Audit = audit,
             Traces = traces,
             Joined = cluster => NoteMember(cluster.ToString(), sharesMachine: options.Nodes > 1),
-            Confirmed = () => directory.NoteToken(options.RejoinToken),
+            Confirmed = () => directory.NoteConfirmed(options.RejoinToken),
             PeersChanged = NotePeers,
             Options = nodeOptions with { HasBeenMember = directory.HasBeenMember && !options.FormNewCluster },
         });
@@ -175,6 +178,7 @@ internal sealed partial class RunningNode : IAsyncDisposable
         {
             _scrubber = new Scrubber(files, directory, options.ScrubInterval, options.ScrubBytesPerSecond, time, logging.CreateLogger<Scrubber>());
             new SnapshotRoutes(files).AddTo(routes, jobs);
+            jobs.Add(RollbackDeclaration.Path, new AdminJob { Begin = new RollbackDeclaration(_node, directory.StorePath).DeclareAsync });
             new BackupRoutes(_node, _runs).AddTo(jobs);
             new RestoreRoutes(_node, _runs).AddTo(jobs);
             new TransferRoutes(_node, _runs).AddTo(jobs);
@@ -271,7 +275,7 @@ internal sealed partial class RunningNode : IAsyncDisposable
                 {
                     IsCompletedSuccessfully: true,
                     Result: UnreadableFormatException or LeftClusterException or SecondClusterException or ReplacedStoreException
-                        or OldStoreException,
+                        or OldStoreException or TimelineChangedException,
                 })
             {
                 // The node stopped itself during startup. Throw that cause instead of the cancellation or timeout that followed.

@@ -73,6 +73,9 @@ public sealed record ClusterMetadata
     /// <summary>The last reset of floors. The default value before format level 10.</summary>
     public FloorReset FloorReset { get; init; }
 
+    /// <summary>The last recorded rollback of the cluster. The default value if there was none, and before format level 12.</summary>
+    public Rollback Rollback { get; init; }
+
     /// <summary>The ids of tables that had a feed and are gone, oldest first (<see cref="TableIds"/>). Empty before level 10.</summary>
     public ImmutableArray<Guid> RetiredTableIds { get; init; } = [];
 

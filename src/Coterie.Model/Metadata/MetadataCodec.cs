@@ -40,6 +40,9 @@ public static class MetadataCodec
 
     /// <summary>The encoding version from format level 11: adds the departing members.</summary>
     private const byte VersionWithDeparting = 7;
+
+    /// <summary>The encoding version from format level 12: adds the last rollback.</summary>
+    private const byte VersionWithRollback = 8;
     private const int NameBytesMax = 65_536;
     private const int LeastNodeBytes = 45;
     private const int LeastKeyspaceBytes = 14;
@@ -86,6 +89,9 @@ public static class MetadataCodec
 
         // Since level 11.
         BreakFeeds = 24,
+
+        // Since level 12.
+        RecordRollback = 25,
     }
 
     public static byte[] Encode(MetadataChange change)
@@ -114,6 +120,10 @@ public static class MetadataCodec
             case BreakFeeds rollback:
                 writer.WriteByte((byte)ChangeKind.BreakFeeds);
                 rollback.Write(writer);
+                break;
+            case RecordRollback record:
+                writer.WriteByte((byte)ChangeKind.RecordRollback);
+                record.Rollback.Write(writer);
                 break;
             case ChangeAddresses moved:
                 writer.WriteByte((byte)ChangeKind.ChangeAddresses);
@@ -233,6 +243,7 @@ public static class MetadataCodec
         ChangeKind.RaiseFormatLevel => new RaiseFormatLevel(ReadLevel(ref reader)),
         ChangeKind.ResetFloors => new ResetFloors(ReadFloor(ref reader)),
         ChangeKind.BreakFeeds => BreakFeeds.Read(ref reader),
+        ChangeKind.RecordRollback => new RecordRollback(Rollback.Read(ref reader)),
         ChangeKind.ChangeAddresses => new ChangeAddresses(
             new NodeId(reader.ReadGuid()), reader.ReadEndPoint("peer address"), reader.ReadEndPoint("CQL address"), reader.ReadEndPoint("admin address"))
         {
@@ -326,13 +337,18 @@ public static class MetadataCodec
             MemberNameCodec.WriteAll(writer, [.. metadata.Nodes.Values]);
         }
 
+        if (version >= VersionWithRollback)
+        {
+            metadata.Rollback.Write(writer);
+        }
+
         return writer.WrittenSpan.ToArray();
     }
 
     /// <exception cref="MalformedDataException">The bytes are not valid cluster metadata, or have an unknown version.</exception>
     public static ClusterMetadata DecodeMetadata(ReadOnlySpan<byte> source)
     {
-        var reader = Open(source, Limits.MetadataBytesMax, "cluster metadata", VersionWithDeparting);
+        var reader = Open(source, Limits.MetadataBytesMax, "cluster metadata", VersionWithRollback);
         var metadata = new ClusterMetadata
         {
             FormatLevel = source[0] == Version ? FormatLevel.Zero : ReadLevel(ref reader),
@@ -364,6 +380,11 @@ public static class MetadataCodec
             metadata = metadata with { RetiredTableIds = DropCodec.ReadRetiredIds(ref reader) };
             metadata = metadata with { FloorReset = new FloorReset(new Epoch(reader.ReadInt64()), ReadFloor(ref reader)) };
             metadata = metadata with { Nodes = NodesById(MemberNameCodec.ReadAll(ref reader, [.. metadata.Nodes.Values])) };
+        }
+
+        if (source[0] >= VersionWithRollback)
+        {
+            metadata = metadata with { Rollback = Rollback.Read(ref reader) };
         }
 
         reader.ExpectEnd("cluster metadata");
@@ -407,7 +428,8 @@ public static class MetadataCodec
     }
 
     private static byte VersionAt(FormatLevel level) =>
-        level >= FinishLeaving.Level ? VersionWithDeparting
+        level >= RecordRollback.Since ? VersionWithRollback
+            : level >= FinishLeaving.Level ? VersionWithDeparting
             : level >= ResetFloors.Since ? VersionWithReset
             : level >= MembershipChange.Since ? VersionWithRing
             : level >= RoleChange.Since ? VersionWithRoles

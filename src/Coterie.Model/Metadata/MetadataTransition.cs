@@ -76,6 +76,7 @@ public static class MetadataTransition
         RaiseFormatLevel raise => Raise(next, raise),
         ResetFloors reset => Reset(next, reset),
         BreakFeeds rollback => Done(RollbackTransition.Apply(next, rollback)),
+        RecordRollback record => record.ApplyTo(next),
         ChangeAddresses moved => AddressTransition.Apply(next, moved),
         CreateKeyspace create => Create(next, create),
         AlterKeyspace alter => Alter(next, alter),

@@ -32,6 +32,7 @@ internal sealed class ClusterRuntime : IAsyncDisposable
     private readonly AddressUpdater _addresses;
     private readonly SecondClusterWatch _secondCluster;
     private readonly StoreWitness _witness;
+    private readonly TimelineWatch _timelineWatch;
     private readonly Lazy<Task> _stop;
     private readonly CancellationTokenSource _stopping = new();
     private Task _leaving = Task.CompletedTask;
@@ -75,16 +76,21 @@ internal sealed class ClusterRuntime : IAsyncDisposable
         };
         Proposals = new RingProposals(self, Metadata, Metadata, Liveness, node.CreateLogger<RingProposals>());
         Ring = new RangeMover(Context, node.Options.Rack, Proposals, node.Options.Ring);
-        Drops = new DroppedDataReaper(Context, Metadata, () => node.Engine.IsRunningFull, node.Options.Drops, node.CreateLogger<DroppedDataReaper>());
+        Drops = new DroppedDataReaper(
+            Context, Metadata, () => node.Engine.IsRunningFull && !node.Parts.HasStoreSetAside(), node.Options.Drops,
+            node.CreateLogger<DroppedDataReaper>());
         UncheckedWrites = new UncheckedWrites(node.State);
-        StoreWatch = CreateStoreWatch(hasItsData);
+        var storeParts = StoreParts(hasItsData);
+        StoreWatch = new OldStoreWatch(storeParts);
+        _timelineWatch = new TimelineWatch(storeParts);
         _witness = new StoreWitness(node.State, Metadata, StoreWatch);
         Messenger.Register(_witness, Verb.StorePosition);
         Messenger.Register(Liveness, Verb.Heartbeat);
         Messenger.Register(Liveness.Hearsay, Verb.Hearsay);
         Messenger.Register(hellos, Verb.Hello);
         Messenger.Register(Search, Verb.FindMember);
-        Messenger.Register(new Admission(Metadata, Search, node.CreateLogger<Admission>()), Verb.Join);
+        Messenger.Register(
+            new Admission(Metadata, Search, node.CreateLogger<Admission>()) { IsRollingBack = () => Timeline?.Pending is not null }, Verb.Join);
         Messenger.Register(Metadata, Verb.MetadataPrepare, Verb.MetadataAccept, Verb.MetadataCommit, Verb.MetadataPull);
         if (node.Parts.Questions is { } questions)
         {
@@ -120,6 +126,9 @@ internal sealed class ClusterRuntime : IAsyncDisposable
 
     public UncheckedWrites UncheckedWrites { get; }
 
+    /// <summary>The timeline of this node's store; null while the store is empty, and has not resumed an identity.</summary>
+    public Timeline? Timeline => _node.Timeline.With(Metadata.Current) ?? (Metadata.HasRecoveredVotes ? null : default(Timeline));
+
     /// <summary>This node as configured, without tokens. It is available even if the cluster has removed the node.</summary>
     public NodeInfo Own => Settings().Self;
 
@@ -144,11 +153,13 @@ internal sealed class ClusterRuntime : IAsyncDisposable
         // A node that has resumed an identity needs the metadata to tell whether it has bound that member's address.
         var mayHaveMoved = _node.Options is not { Name: null, PeerListening: null } && !Metadata.HasRecoveredVotes;
         Messenger.AnswersMembers = _addresses.IsUpToDate && !mayHaveMoved;
+        _witness.Load(_node.Store);
         StoreWatch.CloseGate();
         await Messenger.StartAsync(Metadata, new MetadataAddressBook(Metadata, _names), cancellationToken);
         Liveness.Start();
         _node.Start(StoreWatch);
         _node.Start(_witness);
+        _node.Start(_timelineWatch);
         var mayFormAlone = !Metadata.Current.IsBootstrapped
             && _node.Options is { FormsNewCluster: false }
                 and ({ Joins: false, InitialNodes.Length: 1, FurtherNodes: [] } or { Joins: true, Beside.Length: > 0 });
@@ -159,6 +170,7 @@ internal sealed class ClusterRuntime : IAsyncDisposable
             _node.Start(_secondCluster);
         }
 
+        await StoreWatch.FirstRoundAsync(cancellationToken);
         if (mayHaveMoved)
         {
             await CatchUpAsync();
@@ -199,7 +211,7 @@ internal sealed class ClusterRuntime : IAsyncDisposable
         var down = ceiling == 0 || _node.Options.ServesAlone ? TimeSpan.Zero : TimeSpan.FromMicroseconds(_node.Time.Microseconds() - ceiling);
         while (down > DownAloneMax && !ReachesMostVoters(Metadata.Current))
         {
-            if (_isolationReason is null && !StoreWatch.IsOld)
+            if (_isolationReason is null && StoreWatch.Hold is null)
             {
                 _isolationReason = $"it was down for {(int)down.TotalHours} hours and cannot reach a majority of the voters that it knew, "
                     + "so it cannot tell whether it was removed in the meantime. "
@@ -255,6 +267,7 @@ internal sealed class ClusterRuntime : IAsyncDisposable
         await Drops.DisposeAsync();
         await Ring.DisposeAsync();
         await Formats.DisposeAsync();
+        await _timelineWatch.DisposeAsync();
         await StoreWatch.DisposeAsync();
         await _witness.DisposeAsync();
         await Liveness.DisposeAsync();
@@ -274,6 +287,7 @@ internal sealed class ClusterRuntime : IAsyncDisposable
         Random = _node.NextRandom(),
         Logger = _node.CreateLogger<Messenger>(),
         Broken = _node.Fail,
+        Timeline = () => Timeline,
         Options = _node.Options.Transport,
         ProgramLevel = _node.Options.Formats.Program,
         HoldsFormatLevel = _node.Options.Formats.Hold,
@@ -358,26 +372,32 @@ internal sealed class ClusterRuntime : IAsyncDisposable
             FurtherNodes = options.FurtherNodes,
             FormsNewCluster = options.FormsNewCluster,
             HasBeenMember = options.HasBeenMember,
+            FormerMember = _node.Parts.FormerMember,
             Joins = options.Joins,
             Replaces = options.Replaces,
             Beside = options.Beside,
         };
     }
 
-    private OldStoreWatch CreateStoreWatch(Func<bool> hasItsData) => new(new StoreWatchParts
+    private StoreWatchParts StoreParts(Func<bool> hasItsData) => new()
     {
         Cluster = Context,
         Links = Messenger,
         Gate = Messenger.StoreGate,
+        PeerTimelines = Messenger.PeerTimelines,
         Store = _node.Store,
+        Timeline = _node.Timeline,
         UncheckedWrites = UncheckedWrites,
         Watched = () => Liveness.Watched,
+        EpochOf = Messenger.EpochOf,
+        IsResuming = () => !Metadata.HasRecoveredVotes,
+        Held = () => _node.Parts.StoreHeld?.Invoke(Self),
         HasItsData = hasItsData,
         MayRunElsewhere = _addresses.MayRunElsewhereAsync,
         Stop = _node.Fail,
         Timeout = _node.Options.FirstRoundTimeout,
         Logger = _node.CreateLogger<OldStoreWatch>(),
-    });
+    };
 
     private LivenessMonitor CreateLiveness() => new(new LivenessParts
     {

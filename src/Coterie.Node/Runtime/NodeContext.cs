@@ -36,6 +36,7 @@ internal sealed class NodeContext
         };
         State = new LocalState(parts.Engine, Writer);
         Store = new OwnStore(State, Time);
+        Timeline = new OwnTimeline(State);
         Stamps = new ClockStamps(State);
     }
 
@@ -69,6 +70,8 @@ internal sealed class NodeContext
     public LocalState State { get; }
 
     public OwnStore Store { get; }
+
+    public OwnTimeline Timeline { get; }
 
     public ClockStamps Stamps { get; }
 

@@ -1,4 +1,5 @@
 using Coterie.Cluster.Metadata;
+using Coterie.Cluster.Transport;
 using Coterie.Replica.Deletes;
 using Coterie.Replica.Local;
 using Coterie.Replica.Paxos;
@@ -24,6 +25,7 @@ internal sealed class StoreLossRecovery(NodeContext node)
     /// <exception cref="IOException">The new id could not be made durable.</exception>
     public async Task<NodeId> IdentityAsync()
     {
+        node.Timeline.Load();
         if (node.State.NodeId() is { } known)
         {
             _mayHaveLostWrites = node.Parts.MayHaveLostWrites;
@@ -84,11 +86,18 @@ internal sealed class StoreLossRecovery(NodeContext node)
     /// Adopts the id by which the cluster knows this node after its store was lost. The loss of its votes and writes is made durable first,
     /// so the node never has that id without knowing of the loss.
     /// </summary>
-    public async Task AdoptIdentityAsync(NodeId member)
+    public async Task AdoptIdentityAsync(NodeId member, Timeline? timeline)
     {
         node.Log.StoreLost(member);
         await MetadataService.ForgetAsync(Votes);
         await Horizons.RecordStoreLossAsync(node.Engine, node.Writer, Now);
+
+        // The log begins before the cluster's rollbacks. Without their record, the store would seem to miss them while it catches up.
+        if (timeline is { } adopted && adopted != default)
+        {
+            await node.Timeline.SetAsync(adopted);
+        }
+
         await node.State.SetNodeIdAsync(member);
     }
 }

@@ -84,6 +84,11 @@ public sealed class LocalState(IStorageEngine engine, IStorageWriter writer)
 
     internal Task SetRememberedStoresAsync(byte[] stores) => _area.PutAsync("remembered-stores", stores);
 
+    /// <summary>The encoded timeline on which this store has started; null if the metadata alone tells.</summary>
+    internal byte[]? Timeline() => _area.Get("timeline");
+
+    internal Task SetTimelineAsync(byte[] timeline) => _area.PutAsync("timeline", timeline);
+
     /// <summary>The encoded statements that clients have prepared; empty before the first.</summary>
     public byte[] PreparedStatements() => _area.Get("prepared-statements") ?? [];
 

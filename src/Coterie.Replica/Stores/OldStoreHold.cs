@@ -1,6 +1,5 @@
 using Coterie.Cluster.Transport;
 using Coterie.Model.Wire;
-using Microsoft.Extensions.Logging;
 
 namespace Coterie.Replica.Stores;
 
@@ -9,33 +8,35 @@ namespace Coterie.Replica.Stores;
 /// aside, and then stops the node.
 /// </summary>
 /// <param name="witness">The member that remembers a later state of the store.</param>
-internal sealed partial class OldStoreHold(StoreWatchParts parts, NodeId witness)
+/// <param name="changed">Called when <see cref="Hold"/> has changed.</param>
+internal sealed class OldStoreHold(StoreWatchParts parts, NodeId witness, Action changed)
 {
     private const string TookWrites = "it took writes while it could not reach all its peers, and may have their only copy";
 
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
     private volatile string? _obstacle;
+    private volatile bool _isReplaceable;
 
     public NodeId Witness => witness;
 
-    /// <summary>The state in words, for operators.</summary>
-    public string Description => $"its disk is an earlier copy, since {WitnessLabel} has seen a later state of it"
-        + (_obstacle is { } obstacle ? $". It is not refilled, because {obstacle}" : "");
+    public StoreHold Hold => new(
+        _isReplaceable ? StoreHoldKind.OldAndReplaceable : StoreHoldKind.Old,
+        $"its disk is an earlier copy, since {WitnessLabel} has seen a later state of it"
+            + (_obstacle is { } obstacle ? $". It is not refilled, because {obstacle}" : ""));
 
     private string WitnessLabel => parts.Cluster.Metadata.Current.Nodes.GetValueOrDefault(witness)?.Label ?? witness.ToString();
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        LogHeld(parts.Logger, Description);
         string? before = null;
         while (await ObstacleAsync(cancellationToken) is { } obstacle)
         {
             // One round can fail just because a connection was reopened, so only an obstacle that lasts is reported.
             if (obstacle == before && obstacle != _obstacle)
             {
-                _obstacle = obstacle;
-                LogHeld(parts.Logger, Description);
+                (_obstacle, _isReplaceable) = (obstacle, obstacle == TookWrites);
+                changed();
             }
 
             before = obstacle;
@@ -61,6 +62,12 @@ internal sealed partial class OldStoreHold(StoreWatchParts parts, NodeId witness
 
         var obstacle = SetAsideRule.Obstacle(metadata, cluster.Self, sound)
             ?? (await parts.MayRunElsewhere(cancellationToken) ? "another process may be running as this member" : null);
+        if (parts.PeerTimelines.Conflicts.Exists(static one => one.Conflict is TimelineConflict.MissedRollback))
+        {
+            // Two abandoned stores can refill a third, but only the operator may give their timeline up.
+            return "it has missed a rollback";
+        }
+
         return !parts.UncheckedWrites.Exist ? obstacle : obstacle is null ? TookWrites : $"{TookWrites}, and because {obstacle}";
     }
 
@@ -87,7 +94,4 @@ internal sealed partial class OldStoreHold(StoreWatchParts parts, NodeId witness
 
         return sound;
     }
-
-    [LoggerMessage(Level = LogLevel.Error, Message = "This node serves nobody: {Reason}. See docs/guide/troubleshooting.md#old-disk")]
-    private static partial void LogHeld(ILogger log, string reason);
 }

@@ -2,36 +2,52 @@ using Coterie.Cluster.Transport;
 using Coterie.Model.Metadata;
 using Coterie.Model.Threading;
 using Coterie.Model.Wire;
+using Microsoft.Extensions.Logging;
 
 namespace Coterie.Replica.Stores;
 
 /// <summary>
 /// Finds out whether this node's store is an earlier copy, by asking its witnesses. It keeps the <see cref="StoreGate"/> closed to each
-/// witness until that witness has answered. See docs/decisions/0046-old-disks.md.
+/// witness until that witness has answered, and to all while the store is held. See docs/decisions/0046-old-disks.md.
 /// </summary>
 /// <remarks>Call <see cref="CloseGate"/> before the node listens, and start the loop after the failure detector.</remarks>
-public sealed class OldStoreWatch(StoreWatchParts parts) : BackgroundLoop
+public sealed partial class OldStoreWatch(StoreWatchParts parts) : BackgroundLoop
 {
     /// <summary>The pause before a request is repeated, and the shorter one that applies while the node's start waits.</summary>
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500), PauseAtStart = TimeSpan.FromMilliseconds(20);
 
     private readonly TrackedLock _lock = new();
     private readonly long _began = parts.Cluster.Time.GetTimestamp();
+    private readonly TaskCompletionSource _firstRound = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _checked = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     // The replies that are yet to be processed. There is at most one for each witness, since a witness is not asked again
     // before its reply has been taken.
     private readonly Queue<(NodeId Witness, PositionAnswer? Answer)> _replies = [];
     private Witnesses _witnesses = new(isStoreNew: false);
-    private volatile OldStoreHold? _hold;
+    private RememberedStores _metBefore = new();
+    private Epoch _storedEpoch;
+    private OldStoreHold? _verdict;
+    private volatile StoreHold? _hold;
+    private StoreHold? _reported;
 
     // When the node's start stops waiting for witnesses. Null until it waits.
     private TimeSpan? _waitsUntil;
 
-    /// <summary>Describes why the store is old and what it waits for; null unless it is known to be old.</summary>
-    public string? OldStore => _hold?.Description;
+    /// <summary>Why the store is held out of service; null if it is not.</summary>
+    public StoreHold? Hold => _hold;
 
-    public bool IsOld => _hold is not null;
+    /// <summary>The witnesses with which nothing is exchanged, because they remember a later state of this store.</summary>
+    public List<NodeId> Accusers
+    {
+        get
+        {
+            using (_lock.Enter())
+            {
+                return [.. _witnesses.Accusers];
+            }
+        }
+    }
 
     private TimeSpan Now => parts.Cluster.Time.GetElapsedTime(_began);
 
@@ -41,16 +57,20 @@ public sealed class OldStoreWatch(StoreWatchParts parts) : BackgroundLoop
 
     public void CloseGate()
     {
+        (_metBefore, _storedEpoch) = (parts.Store.ReadPeers(), Metadata.Epoch);
         using (_lock.Enter())
         {
             _witnesses = new Witnesses(parts.Store.IsNew);
-            _hold = parts.Store.History.FoundOldBy is { } witness ? new OldStoreHold(parts, witness) : null;
+            _verdict = parts.Store.History.FoundOldBy is { } witness ? new OldStoreHold(parts, witness, OnConflicts) : null;
             UpdateGate();
         }
     }
 
+    /// <summary>Waits until each witness has answered or failed to, and the store is not held. No metadata passes before that.</summary>
+    public Task FirstRoundAsync(CancellationToken cancellationToken) => AwaitAsync(_firstRound, cancellationToken);
+
     /// <summary>
-    /// Has the witnesses record this start, and waits for those that answer. Never completes if the store is old. Call it only after
+    /// Has the witnesses record this start, and waits for those that answer. Never completes while the store is held. Call it only after
     /// checking that no other process runs as this member, because the new start would make that process's store seem old.
     /// </summary>
     public async Task RecordStartAsync(CancellationToken cancellationToken)
@@ -61,10 +81,7 @@ public sealed class OldStoreWatch(StoreWatchParts parts) : BackgroundLoop
         }
 
         Signal();
-
-        // Await directly instead of using WaitAsync: with asynchronous continuations, combinators run on the thread pool.
-        using var cancelled = cancellationToken.Register(() => _checked.TrySetCanceled(cancellationToken));
-        await _checked.Task;
+        await AwaitAsync(_checked, cancellationToken);
     }
 
     public override ValueTask DisposeAsync()
@@ -73,21 +90,25 @@ public sealed class OldStoreWatch(StoreWatchParts parts) : BackgroundLoop
         return base.DisposeAsync();
     }
 
-    /// <summary>Notes that a peer is up, and returns whether this node has yet to finish its own check with that peer.</summary>
-    internal bool NoteAskedBy(NodeId peer)
+    /// <summary>Adds how far this node's own check has come to its answer as a witness, and notes that the asking peer is up.</summary>
+    internal PositionAnswer AddOwnState(PositionAnswer answer, NodeId peer)
     {
-        bool isChecking;
         using (_lock.Enter())
         {
-            isChecking = !IsOld && _witnesses.IsChecking(peer);
+            answer = answer with
+            {
+                IsChecking = _witnesses.IsChecking(peer),
+                IsInDoubt = _hold is not null || _witnesses.Accusers.Any() || _witnesses.AwaitsAnswerOf(peer),
+                Serves = _hold is null && _checked.Task.IsCompleted,
+            };
         }
 
-        if (isChecking)
+        if (answer.IsChecking)
         {
             Hurry(peer, mayHaveForgotten: false);
         }
 
-        return isChecking;
+        return answer;
     }
 
     /// <summary>
@@ -98,7 +119,7 @@ public sealed class OldStoreWatch(StoreWatchParts parts) : BackgroundLoop
     {
         using (_lock.Enter())
         {
-            if (IsOld || _witnesses.IsClosedTo(witness))
+            if (_hold is not null || _witnesses.Accusers.Any() || _witnesses.IsClosedTo(witness))
             {
                 return false;
             }
@@ -113,20 +134,45 @@ public sealed class OldStoreWatch(StoreWatchParts parts) : BackgroundLoop
         parts.Cluster.Metadata.Changed += OnMetadata;
         parts.Links.PeerGreeted += OnGreeted;
         parts.Cluster.Liveness.Changed += OnLiveness;
+        parts.PeerTimelines.Changed += OnConflicts;
         Follow(hasWorkedWith: static _ => false);
-        while (!IsOld)
+        Report();
+        while (_verdict is null)
         {
             await WaitAsync(AskDue());
             Stopping.ThrowIfCancellationRequested();
             await TakeRepliesAsync();
+            Report();
         }
 
         if (parts.Store.History.FoundOldBy is null)
         {
-            await parts.Store.MarkOldAsync(_hold!.Witness);
+            await parts.Store.MarkOldAsync(_verdict.Witness);
         }
 
-        await _hold!.RunAsync(Stopping);
+        await _verdict.RunAsync(Stopping);
+    }
+
+    private static async Task AwaitAsync(TaskCompletionSource source, CancellationToken cancellationToken)
+    {
+        // Await directly instead of using WaitAsync: with asynchronous continuations, combinators run on the thread pool.
+        using var cancelled = cancellationToken.Register(() => source.TrySetCanceled(cancellationToken));
+        await source.Task;
+    }
+
+    /// <summary>Logs the hold if it has changed, and tells the node of a new one.</summary>
+    private void Report()
+    {
+        var hold = _hold;
+        var before = Interlocked.Exchange(ref _reported, hold);
+        if (hold is not null && hold != before)
+        {
+            LogHeld(parts.Logger, hold.Reason);
+            if (before is null)
+            {
+                parts.Held();
+            }
+        }
     }
 
     /// <summary>Sends the requests that are due, and ends the start's wait if nothing is left. Returns how long to sleep.</summary>
@@ -137,8 +183,8 @@ public sealed class OldStoreWatch(StoreWatchParts parts) : BackgroundLoop
         var now = Now;
         using (_lock.Enter())
         {
-            _witnesses.Records = _waitsUntil is not null && Metadata.FormatLevel >= StorePosition.Since;
-            if (IsStarting && (_witnesses.AreAllSettled || (now >= _waitsUntil && !_witnesses.IsInFirstRound)))
+            _witnesses.Records = _waitsUntil is not null && _hold is null && Metadata.FormatLevel >= StorePosition.Since;
+            if (IsStarting && _hold is null && (_witnesses.AreAllSettled || (now >= _waitsUntil && !_witnesses.IsInFirstRound)))
             {
                 _checked.TrySetResult();
             }
@@ -158,29 +204,46 @@ public sealed class OldStoreWatch(StoreWatchParts parts) : BackgroundLoop
     private async Task TakeRepliesAsync()
     {
         var store = parts.Store;
-        while (!IsOld && NextReply() is var (witness, answer, isFirst))
+        while (_verdict is null && NextReply() is var (witness, answer, isFirst))
         {
-            if (store.IsNew && isFirst && answer is { Remembered: var earlier } && !await TryFollowAsync(earlier))
+            if (isFirst && answer is { Remembered: var earlier } && MustBeEarlierStore(witness, earlier) && !await TryFollowAsync(earlier))
             {
                 answer = null;
             }
 
+            var given = answer.GetValueOrDefault();
             using (_lock.Enter())
             {
-                if (answer is { } given && store.History.IsBehind(given.Remembered, given.HasRunSince, store.Position.Progress.Count))
+                var accuses = store.History.IsBehind(given.Remembered, given.HasRunSince, store.Position.Progress.Count);
+                if (accuses && IsDecisive(witness, given))
                 {
-                    _hold = new OldStoreHold(parts, witness);
+                    _verdict = new OldStoreHold(parts, witness, OnConflicts);
                 }
                 else
                 {
-                    var pause = IsStarting && answer is not null ? PauseAtStart : Pause;
-                    _witnesses.Complete(witness, answer, store.Position.Progress, Now + pause);
+                    var isUrgent = accuses ? given.IsChecking : IsStarting && answer is not null && _hold is null;
+                    _witnesses.Complete(witness, answer, accuses, store.Position.Progress, Now + (isUrgent ? PauseAtStart : Pause));
                 }
 
                 UpdateGate();
             }
         }
     }
+
+    /// <summary>
+    /// Whether a witness's memory is of a store that this one has replaced, whatever the clocks said. That holds for a new store, and for
+    /// one that has restarted before it could meet the witness.
+    /// </summary>
+    private bool MustBeEarlierStore(NodeId witness, StorePosition remembered) => parts.Store.IsNew
+        || (parts.IsResuming() && _metBefore.Of(witness) == default && remembered.Created > parts.Store.History.Created);
+
+    /// <summary>
+    /// Whether an accusation proves this store old. It must go only one way, and come from a store that is not in doubt. Entries of the
+    /// metadata log that the witness lacks count as an accusation in return, and a pending rollback may excuse any.
+    /// </summary>
+    private bool IsDecisive(NodeId witness, PositionAnswer answer) => !answer.IsInDoubt
+        && parts.EpochOf(witness) >= _storedEpoch
+        && parts.Timeline.With(Metadata)?.Pending is null;
 
     private (NodeId Witness, PositionAnswer? Answer, bool IsFirst)? NextReply()
     {
@@ -226,6 +289,17 @@ public sealed class OldStoreWatch(StoreWatchParts parts) : BackgroundLoop
         }
     }
 
+    private void OnConflicts()
+    {
+        using (_lock.Enter())
+        {
+            UpdateGate();
+        }
+
+        Report();
+        Signal();
+    }
+
     private void OnGreeted(NodeId peer) => Hurry(peer, mayHaveForgotten: true);
 
     private void OnLiveness(NodeId peer, bool isAlive)
@@ -257,9 +331,13 @@ public sealed class OldStoreWatch(StoreWatchParts parts) : BackgroundLoop
 
     private void UpdateGate()
     {
-        if (IsOld)
+        Testimony? testimony = _checked.Task.IsCompleted || _witnesses.IsInFirstRound ? null : _witnesses.Testimony;
+        var conflict = ConflictRule.HoldOf(Metadata, parts.PeerTimelines.Conflicts, testimony);
+        _hold = conflict is { Kind: StoreHoldKind.Abandoned } ? conflict : _verdict?.Hold ?? conflict;
+        _witnesses.IsDisputed = _hold is not null;
+        if (_hold is not null)
         {
-            parts.Gate.CloseForOldStore();
+            parts.Gate.Hold(mayPull: _verdict is not null);
         }
         else if (_witnesses.IsInFirstRound)
         {
@@ -270,6 +348,7 @@ public sealed class OldStoreWatch(StoreWatchParts parts) : BackgroundLoop
             var unasked = _witnesses.Closed;
             parts.UncheckedWrites.SetWitnesses(haveAllAnswered: unasked.Count == 0);
             parts.Gate.OpenExceptTo(unasked);
+            _firstRound.TrySetResult();
         }
     }
 
@@ -278,7 +357,11 @@ public sealed class OldStoreWatch(StoreWatchParts parts) : BackgroundLoop
         parts.Cluster.Metadata.Changed -= OnMetadata;
         parts.Links.PeerGreeted -= OnGreeted;
         parts.Cluster.Liveness.Changed -= OnLiveness;
+        parts.PeerTimelines.Changed -= OnConflicts;
     }
+
+    [LoggerMessage(Level = LogLevel.Error, Message = "This node serves nobody: {Reason}. See docs/guide/troubleshooting.md#old-disk")]
+    private static partial void LogHeld(ILogger log, string reason);
 
     private sealed class Sink(OldStoreWatch watch, NodeId witness) : IReplySink
     {

@@ -44,12 +44,26 @@ public sealed class OwnStore(LocalState state, TimeProvider time)
     public void Reached(long count) => Volatile.Write(ref _count, count);
 
     /// <summary>Turns an old store into the member's latest one, so that what its witnesses remember no longer counts.</summary>
+    /// <remarks>Its own memories go too. They would count again from now on, and may be of states that a rollback has undone.</remarks>
     /// <exception cref="IOException">The change could not be made durable.</exception>
     public async Task AcceptAsync()
     {
+        await ForgetPeersAsync();
         await SaveAsync(new StoreHistory(Math.Max(Now, _history.Created + 1), [_history.Starts[^1]]));
         IsNew = true;
     }
+
+    /// <summary>Deletes what this store remembers as a witness. Call it before the node listens.</summary>
+    /// <exception cref="IOException">The change could not be made durable.</exception>
+    public Task ForgetPeersAsync() => state.SetRememberedStoresAsync(new RememberedStores().ToBytes());
+
+    /// <summary>Withdraws the verdict that the store is old, because the operator has declared it part of a rollback.</summary>
+    /// <exception cref="IOException">The change could not be made durable.</exception>
+    public Task ClearVerdictAsync() => SaveAsync(_history with { FoundOldBy = null });
+
+    /// <summary>Reads what this store durably remembers as a witness.</summary>
+    /// <exception cref="MalformedDataException">The stored value is corrupt.</exception>
+    internal RememberedStores ReadPeers() => state.RememberedStores() is { } stored ? RememberedStores.Read(stored) : new();
 
     /// <summary>
     /// Raises a new store's creation time above that of an earlier store of this member, which a witness remembers. That is needed if the

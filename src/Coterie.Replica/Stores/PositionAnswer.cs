@@ -12,6 +12,8 @@ internal readonly record struct PositionAnswer(StorePosition Remembered, bool Ha
     private const byte HasRunSinceFlag = 1;
     private const byte IsCheckingFlag = 2;
     private const byte IsSoundFlag = 4;
+    private const byte IsInDoubtFlag = 8;
+    private const byte ServesFlag = 16;
 
     /// <summary>Whether the witness has not finished checking its own store with the asking node.</summary>
     public bool IsChecking { get; init; }
@@ -21,10 +23,17 @@ internal readonly record struct PositionAnswer(StorePosition Remembered, bool Ha
     /// </summary>
     public bool IsSound { get; init; }
 
+    /// <summary>Whether the witness's own store is held, accused, or not checked with the asking node yet.</summary>
+    public bool IsInDoubt { get; init; }
+
+    /// <summary>Whether the witness has passed the check at its start, and is not held.</summary>
+    public bool Serves { get; init; }
+
     public void Write(IBufferWriter<byte> destination)
     {
         Remembered.Write(destination);
-        var flags = (HasRunSince ? HasRunSinceFlag : 0) | (IsChecking ? IsCheckingFlag : 0) | (IsSound ? IsSoundFlag : 0);
+        var flags = (HasRunSince ? HasRunSinceFlag : 0) | (IsChecking ? IsCheckingFlag : 0) | (IsSound ? IsSoundFlag : 0)
+            | (IsInDoubt ? IsInDoubtFlag : 0) | (Serves ? ServesFlag : 0);
         destination.WriteByte((byte)flags);
     }
 
@@ -50,6 +59,8 @@ internal readonly record struct PositionAnswer(StorePosition Remembered, bool Ha
         {
             IsChecking = (flags & IsCheckingFlag) != 0,
             IsSound = (flags & IsSoundFlag) != 0,
+            IsInDoubt = (flags & IsInDoubtFlag) != 0,
+            Serves = (flags & ServesFlag) != 0,
         };
     }
 }

@@ -17,8 +17,12 @@ public sealed class StoreWitness(LocalState state, IMetadataView metadata, OldSt
     private static readonly TimeSpan SaveInterval = TimeSpan.FromSeconds(15);
 
     private readonly TrackedLock _lock = new();
-    private readonly RememberedStores _stores = state.RememberedStores() is { } stored ? RememberedStores.Read(stored) : new();
+    private RememberedStores _stores = new();
     private Task _savingStart = Task.CompletedTask;
+
+    /// <summary>Reads the stored positions. Call it before the node listens.</summary>
+    /// <exception cref="MalformedDataException">They are corrupt.</exception>
+    public void Load(OwnStore store) => _stores = store.ReadPeers();
 
     /// <summary>Takes the count from a member's heartbeat.</summary>
     public void Hear(NodeId member, StoreProgress progress)
@@ -32,6 +36,13 @@ public sealed class StoreWitness(LocalState state, IMetadataView metadata, OldSt
     public void Handle(in Request request)
     {
         var asked = PositionRequest.Read(request.Body);
+        if (own.Hold is { Kind: not StoreHoldKind.Disputed })
+        {
+            // The testimony of an old or abandoned store does not count, so the asking node must see it as one that is down.
+            request.Reply.Send(ReplyStatus.Overloaded, []);
+            return;
+        }
+
         var current = metadata.Current;
         var mayRecord = current.FormatLevel >= StorePosition.Since && current.Nodes.ContainsKey(request.From);
         PositionAnswer answer;
@@ -48,7 +59,7 @@ public sealed class StoreWitness(LocalState state, IMetadataView metadata, OldSt
         }
 
         var isSound = asked.FoundOldBy != default && own.IsSoundFor(asked.FoundOldBy);
-        _ = ReplyAsync(request.Reply, saved, answer with { IsChecking = own.NoteAskedBy(request.From), IsSound = isSound });
+        _ = ReplyAsync(request.Reply, saved, own.AddOwnState(answer, request.From) with { IsSound = isSound });
     }
 
     protected override async Task RunAsync()

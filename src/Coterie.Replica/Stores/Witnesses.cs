@@ -18,12 +18,24 @@ internal sealed class Witnesses(bool isStoreNew)
     /// <summary>Whether witnesses are to record this start.</summary>
     public bool Records { get; set; }
 
+    /// <summary>Whether the store is held until the witnesses' answers change. All of them are then asked again and again.</summary>
+    public bool IsDisputed { get; set; }
+
+    /// <summary>The witnesses that remember a later state of this store, although that has not proved it old.</summary>
+    public IEnumerable<NodeId> Accusers => _all.Where(static pair => pair.Value.Accuses).Select(static pair => pair.Key);
+
+    public Testimony Testimony => new(
+        Accusers.Cast<NodeId?>().FirstOrDefault(),
+        Accusers.Where(node => _all[node].Last is not { Serves: false, IsInDoubt: true, IsChecking: false })
+            .Cast<NodeId?>().FirstOrDefault(),
+        _all.Values.Any(static witness => witness is { Accuses: false, HasFailed: false, Last.Serves: true }));
+
     /// <summary>The witnesses with which no data and no votes may be exchanged yet.</summary>
     public HashSet<NodeId> Closed => [.. _all.Where(static pair => pair.Value.IsClosed).Select(static pair => pair.Key)];
 
     /// <summary>Whether this node and each witness that answers have finished checking each other.</summary>
     public bool AreAllSettled =>
-        !IsInFirstRound && _all.Values.All(witness => witness.HasFailed || (IsSettled(witness) && !witness.IsChecking));
+        !IsInFirstRound && _all.Values.All(witness => witness.HasFailed || (IsSettled(witness) && !witness.Last.IsChecking));
 
     /// <summary>Sets the witnesses.</summary>
     /// <param name="hasWorkedWith">
@@ -52,6 +64,9 @@ internal sealed class Witnesses(bool isStoreNew)
     /// <summary>Whether this node has yet to finish checking its store with the given node.</summary>
     public bool IsChecking(NodeId node) => IsInFirstRound || (_all.GetValueOrDefault(node) is { } witness && !IsSettled(witness));
 
+    /// <summary>Whether the given node may yet turn out to be an accuser.</summary>
+    public bool AwaitsAnswerOf(NodeId node) => IsInFirstRound || _all.GetValueOrDefault(node) is { HasAnswered: false } or { IsOutdated: true };
+
     /// <summary>Makes the next request to a witness due at once, because it is known to be up.</summary>
     /// <param name="mayHaveForgotten">Whether it may have restarted, and so have lost its store.</param>
     public void Hurry(NodeId node, bool mayHaveForgotten)
@@ -59,7 +74,7 @@ internal sealed class Witnesses(bool isStoreNew)
         if (_all.GetValueOrDefault(node) is { } witness)
         {
             witness.RetryAt = TimeSpan.Zero;
-            witness.HasRecorded &= !mayHaveForgotten;
+            witness.IsOutdated |= mayHaveForgotten;
         }
     }
 
@@ -83,9 +98,10 @@ internal sealed class Witnesses(bool isStoreNew)
         _all.Values.Where(witness => IsToBeAsked(witness, isStarting)).Min(witness => (TimeSpan?)DueAt(witness));
 
     /// <summary>Takes the outcome of a request.</summary>
-    /// <param name="answer">An answer that does not show the store to be old; null if the request failed.</param>
+    /// <param name="answer">An answer that does not prove the store old; null if the request failed.</param>
+    /// <param name="accuses">Whether the answer has a later state of the store.</param>
     /// <param name="retryAt">When to repeat the request, if it has not settled everything.</param>
-    public void Complete(NodeId node, PositionAnswer? answer, StoreProgress own, TimeSpan retryAt)
+    public void Complete(NodeId node, PositionAnswer? answer, bool accuses, StoreProgress own, TimeSpan retryAt)
     {
         if (_all.GetValueOrDefault(node) is not { } witness)
         {
@@ -96,20 +112,23 @@ internal sealed class Witnesses(bool isStoreNew)
         witness.RetryAt = retryAt < witness.RetryAt ? retryAt : witness.RetryAt;
         if (answer is { } given)
         {
-            (witness.HasAnswered, witness.IsClosed, witness.IsChecking) = (true, false, given.IsChecking);
-            witness.CheckedStart = given.Remembered.Progress.Start;
+            (witness.HasAnswered, witness.IsOutdated, witness.Last) = (true, false, given);
+            (witness.Accuses, witness.IsClosed) = (accuses, accuses);
             witness.HasRecorded = witness.CheckedStart == own.Start;
         }
 
         EndFirstRound();
     }
 
-    private bool IsSettled(Witness witness) => witness.HasAnswered && (witness.HasRecorded || !Records);
+    private bool IsSettled(Witness witness) =>
+        witness is { HasAnswered: true, IsOutdated: false } && (witness.HasRecorded || witness.Accuses || !Records);
 
     private bool IsToBeAsked(Witness witness, bool isStarting) =>
-        !witness.IsAwaited && !(IsInFirstRound && witness.HasAnswered) && (!IsSettled(witness) || (isStarting && witness.IsChecking));
+        !witness.IsAwaited && !(IsInFirstRound && witness is { HasAnswered: true, Accuses: false })
+        && (!IsSettled(witness) || witness.Accuses || IsDisputed || (isStarting && witness.Last.IsChecking));
 
-    private bool MayRecord(Witness witness) => Records && !IsInFirstRound && witness.HasAnswered;
+    /// <summary>A record would replace an accuser's evidence, so it gets none.</summary>
+    private bool MayRecord(Witness witness) => Records && !IsInFirstRound && witness is { HasAnswered: true, Accuses: false };
 
     /// <summary>
     /// Returns when the next request to the witness is due. The first request to record this start is due at
@@ -136,10 +155,14 @@ internal sealed class Witnesses(bool isStoreNew)
 
         public bool HasRecorded { get; set; }
 
-        /// <inheritdoc cref="PositionAnswer.IsChecking"/>
-        public bool IsChecking { get; set; }
+        /// <summary>Whether the witness may have restarted since its last answer, perhaps with another store.</summary>
+        public bool IsOutdated { get; set; }
 
-        public long CheckedStart { get; set; }
+        public bool Accuses { get; set; }
+
+        public PositionAnswer Last { get; set; }
+
+        public long CheckedStart => Last.Remembered.Progress.Start;
 
         public TimeSpan RetryAt { get; set; }
     }

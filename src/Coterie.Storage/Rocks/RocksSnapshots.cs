@@ -134,7 +134,7 @@ internal sealed class RocksSnapshots(nint db, string store, SpaceGuard space)
 
             if (name != Temporary)
             {
-                SnapshotMark.Write(PathOf(Coming));
+                SnapshotMark.Write(PathOf(Coming), name);
             }
 
             Directory.Move(PathOf(Coming), PathOf(name));

@@ -46,6 +46,7 @@ public sealed class AdminAccessTests(GuardedNode guarded) : IClassFixture<Guarde
         ("POST", "/reset-floors", AdminNeed.Operating, "root"),
         ("POST", "/recover", AdminNeed.Operating, "root"),
         ("POST", "/take-over", AdminNeed.Operating, "root"),
+        ("POST", "/declare-rollback", AdminNeed.Operating, "root"),
         ("POST", "/snapshot", AdminNeed.Operating, "root"),
         ("POST", "/snapshot/clear", AdminNeed.Operating, "root"),
         ("POST", "/import", AdminNeed.Operating, "root"),

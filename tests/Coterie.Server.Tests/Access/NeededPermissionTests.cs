@@ -123,7 +123,7 @@ public sealed class NeededPermissionTests
         Type[] notOfCql =
         [
             typeof(FormCluster), typeof(RaiseFormatLevel), typeof(ChangeAddresses), typeof(ReplaceTable), typeof(ResetFloors),
-            typeof(Model.Items.ChangeItemTable), typeof(Model.Feeds.BreakFeeds),
+            typeof(Model.Items.ChangeItemTable), typeof(Model.Feeds.BreakFeeds), typeof(RecordRollback),
         ];
         var statements = typeof(Plan).Assembly.GetTypes().Where(static type => (type.IsSubclassOf(typeof(Plan)) || type.IsSubclassOf(typeof(AccessRequest))) && !type.IsAbstract);
         Assert.Empty(statements.Concat(changes.Except(notOfCql)).Where(type => !plans.Contains(type)).Select(static type => type.Name));

@@ -64,7 +64,7 @@ public sealed class FeedRollbackTests
         script.Cluster.AwaitServing(Script.Limit);
         Write(script, 11);
         Assert.Equal([11], script.Longs(After(cursor), node: 2));
-        Assert.DoesNotContain(nodes, static node => node.IsFromSnapshot);
+        Assert.DoesNotContain(nodes, static node => node.SnapshotMark is not null);
     });
 
     [Fact]
@@ -76,7 +76,7 @@ public sealed class FeedRollbackTests
         Write(script, 20, 21, 22);
         script.Cluster.Nodes.ToList().ForEach(static node => node.Program = BreakFeeds.Since);
         script.RestartAll();
-        script.Await(() => !script.Cluster.Nodes.Any(static node => node.IsFromSnapshot));
+        script.Await(() => !script.Cluster.Nodes.Any(static node => node.SnapshotMark is not null));
         AssertRefused(script, cursor);
     });
 
@@ -149,7 +149,7 @@ public sealed class FeedRollbackTests
         {
             node.Crash(silent: false);
             node.RestoreDisk(copy);
-            node.IsFromSnapshot = isMarked;
+            node.SnapshotMark = isMarked ? "before" : null;
         }
 
         started.ToList().ForEach(static node => node.Start());

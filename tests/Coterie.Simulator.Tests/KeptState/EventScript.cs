@@ -128,7 +128,7 @@ internal sealed class EventScript(ClusterEvent happening)
         {
             node.Crash(silent: false);
             node.RestoreDisk(copy);
-            node.IsFromSnapshot = true;
+            node.SnapshotMark = "before";
         }
 
         snapshots.ForEach(static snapshot => snapshot.Node.Start());

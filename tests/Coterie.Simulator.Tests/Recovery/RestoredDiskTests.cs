@@ -9,6 +9,7 @@ using Coterie.Simulator.Runs;
 using Coterie.Simulator.Tests.Runs;
 using Coterie.Storage;
 using Coterie.Storage.Writer;
+using static Coterie.Simulator.Tests.Recovery.DiskSteps;
 using static Coterie.Simulator.Workloads.RegisterWorkloadOptions;
 
 namespace Coterie.Simulator.Tests.Recovery;
@@ -16,9 +17,6 @@ namespace Coterie.Simulator.Tests.Recovery;
 /// <summary>Nodes start from earlier copies of their disks, as after a restore of their volumes from snapshots.</summary>
 public sealed class RestoredDiskTests
 {
-    private const string Leaderless = "";
-    private const string LeaderBased = " AND consistency = 'global'";
-
     private static readonly SimulatedClusterOptions Usual = new() { Configure = Hurried.Members };
 
     public enum Mistake
@@ -398,26 +396,8 @@ public sealed class RestoredDiskTests
         _ => Usual,
     };
 
-    /// <summary>Runs the steps on a cluster whose table <c>d.t</c> has the key 0 on three replicas.</summary>
-    private static void Run(SimulatedClusterOptions options, string kind, Action<Script> steps) => Script.Run(options, script =>
-    {
-        script.Must(
-            $"CREATE KEYSPACE d WITH replication = {{'class': 'SimpleStrategy', 'replication_factor': 3}}{kind}",
-            "CREATE TABLE d.t (k bigint PRIMARY KEY, v bigint) WITH gc_grace_seconds = 0");
-        script.Must(new CqlRequest("INSERT INTO d.t (k, v) VALUES (0, 0)", All));
-        script.Wait(1);
-        steps(script);
-    });
-
     private static bool Claims(Script script, int via) =>
         script.AskOnce($"INSERT INTO d.t (k, v) VALUES (1, {via}) IF NOT EXISTS", via) is { Outcome: CqlOutcome.Ok, Rows: [[[1], ..]] };
-
-    private static void GoBack(SimulatedNode node, DiskCopy copy)
-    {
-        node.Crash(silent: false);
-        node.RestoreDisk(copy);
-        node.Start();
-    }
 
     /// <summary>Starts the node from a copy that is ten seconds old, while it reaches no peer.</summary>
     private static void GoBackCutOff(Script script, SimulatedNode node)
@@ -426,13 +406,6 @@ public sealed class RestoredDiskTests
         script.Wait(10);
         script.CutOff(node);
         GoBack(node, copy);
-        script.Await(() => node.IsServing);
-    }
-
-    private static void Restart(Script script, SimulatedNode node)
-    {
-        node.Crash(silent: false);
-        node.Start();
         script.Await(() => node.IsServing);
     }
 
@@ -462,6 +435,9 @@ public sealed class RestoredDiskTests
         Array.ForEach(nodes, static node => node.Crash(silent: false));
         Array.ForEach(nodes, static node => node.AcceptsOldDisk = true);
         Array.ForEach(nodes, static node => node.Start());
+
+        // Without a majority of voters that have their votes, the accepted nodes take over after a minute.
+        script.Wait(2 * nodes.Length >= script.Cluster.Nodes.Count ? 60 : 0);
         AwaitWhole(script);
         Array.ForEach(nodes, static node => node.AcceptsOldDisk = false);
     }
@@ -469,26 +445,6 @@ public sealed class RestoredDiskTests
     /// <summary>Makes all requests of one verb seem to fail.</summary>
     private static void Refuse(Script script, Verb refused) => script.Reconnect(_ => new FrameTampering((verb, header, body) =>
         verb == refused && header.Kind == PeerFrameKind.Reply ? (header with { Code = (byte)ReplyStatus.Failed }, []) : (header, body)));
-
-    private static void AwaitWhole(Script script) => script.Await(() => script.Cluster.Nodes.All(static node => node.IsWhole));
-
-    private static void ExpectHeld(Script script, SimulatedNode node, string reason)
-    {
-        script.Await(() => node.Node?.OldStore is not null);
-        script.Wait(10);
-        Assert.Empty(node.StoresSetAside);
-        Assert.False(node.IsServing);
-        Assert.Contains(reason, node.Node!.OldStore, StringComparison.Ordinal);
-    }
-
-    private static void ExpectRefilled(Script script, SimulatedNode node)
-    {
-        script.Await(() => node.StoresSetAside.Count > 0);
-        AwaitWhole(script);
-        script.Wait(2);
-        Assert.Null(script.Cluster.Divergence(3));
-        Assert.Equal(1, script.Cluster.Nodes.Sum(static one => one.StoresSetAside.Count));
-    }
 
     private static bool HasNoRows(SimulatedNode node)
     {

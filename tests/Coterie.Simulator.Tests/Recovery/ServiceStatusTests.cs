@@ -19,7 +19,7 @@ public sealed class ServiceStatusTests
         foreach (var node in nodes)
         {
             node.Crash(silent: false);
-            node.IsFromSnapshot = true;
+            node.SnapshotMark = "before";
         }
 
         nodes[0].Start();

@@ -1,3 +1,4 @@
+using Coterie.Model.Metadata;
 using Coterie.Node;
 using Coterie.Storage.Memory;
 
@@ -7,4 +8,5 @@ namespace Coterie.Simulator.Cluster;
 /// <param name="Node">The number of the node that it was taken from.</param>
 /// <param name="Store">The synced part of the store.</param>
 /// <param name="Mark">The sync marker next to the store, if there was one.</param>
-public sealed record DiskCopy(int Node, MemoryDisk Store, SyncMark? Mark);
+/// <param name="Metadata">The node's metadata at that moment.</param>
+public sealed record DiskCopy(int Node, MemoryDisk Store, SyncMark? Mark, ClusterMetadata Metadata);

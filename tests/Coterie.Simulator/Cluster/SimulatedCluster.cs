@@ -94,6 +94,9 @@ public sealed class SimulatedCluster
         }
     }
 
+    /// <summary>Makes <see cref="Newest"/> forget the epochs that a rollback has undone.</summary>
+    public void ForgetNewest() => _newest = ClusterMetadata.Empty;
+
     /// <summary>Starts another node, which joins the cluster.</summary>
     /// <param name="gone">The node to replace, or null to add a node.</param>
     public SimulatedNode Join(SimulatedNode? gone = null)

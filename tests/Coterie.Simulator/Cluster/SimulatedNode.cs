@@ -5,6 +5,7 @@ using Coterie.Cluster.Metadata.View;
 using Coterie.Coordinator.Hints;
 using Coterie.Model;
 using Coterie.Model.Formats;
+using Coterie.Model.Ids;
 using Coterie.Model.Metadata;
 using Coterie.Node;
 using Coterie.Replica.Stores;
@@ -35,6 +36,9 @@ public sealed class SimulatedNode
     // The sync marker stored next to the data, and the machine's boot counter.
     private SyncMark? _mark;
     private int _boot;
+
+    // The id that the host keeps next to a store that is held.
+    private NodeId? _formerMember;
     private bool _hasForeignDisk;
     private bool _hasHadOtherDisk;
     private ClusterMetadata _lastMetadata = ClusterMetadata.Empty;
@@ -116,8 +120,8 @@ public sealed class SimulatedNode
     /// <summary>The format level of the software version that the next process runs.</summary>
     public FormatLevel Program { get; set; }
 
-    /// <summary>Whether the store has the mark of <c>coterie snapshot</c>. The node clears it once its feeds have their break.</summary>
-    public bool IsFromSnapshot { get; set; }
+    /// <summary>The store's mark of <c>coterie snapshot</c> or <c>coterie declare-rollback</c>, until the node has removed it.</summary>
+    public string? SnapshotMark { get; set; }
 
     /// <summary>The running node, or null while the machine is down.</summary>
     public CoterieNode? Node { get; private set; }
@@ -193,6 +197,15 @@ public sealed class SimulatedNode
         Engine = null;
     }
 
+    /// <summary>Kills the process, if there is one.</summary>
+    public void Kill()
+    {
+        if (Machine.Process is not null)
+        {
+            Crash(silent: false);
+        }
+    }
+
     /// <summary>Sets the address and the initial nodes of the next process.</summary>
     public void MoveTo(IPAddress address, IEnumerable<IPAddress> nodes)
     {
@@ -208,12 +221,21 @@ public sealed class SimulatedNode
             Crash(silent: true);
         }
 
-        Disk = new MemoryDisk { IsCold = Disk.IsCold };
+        (Disk, SnapshotMark, _formerMember) = (new MemoryDisk { IsCold = Disk.IsCold }, null, null);
         StoresLost++;
     }
 
+    /// <summary>Restarts the node with an empty store, as an operator does who gives a store up. The files beside the store stay.</summary>
+    public void MoveStoreAway()
+    {
+        Kill();
+        (Disk, SnapshotMark) = (new MemoryDisk { IsCold = Disk.IsCold }, null);
+        StoresLost++;
+        Start();
+    }
+
     /// <summary>Copies the durable state, as a snapshot of the volume does. The node may be running.</summary>
-    public DiskCopy CopyDisk() => new(Number, Disk.Copy(), _mark);
+    public DiskCopy CopyDisk() => new(Number, Disk.Copy(), _mark, LastMetadata);
 
     /// <summary>Puts an earlier copy of the disk back while the node is down. The machine reboots. The copy can be reused.</summary>
     public void RestoreDisk(DiskCopy copy)
@@ -221,9 +243,17 @@ public sealed class SimulatedNode
         Check.That(Node is null && copy.Node == Number, "a node gets its own disk back, while it is down");
         var restored = copy.Store.Copy();
         restored.IsCold = Disk.IsCold;
-        (Disk, _mark) = (restored, copy.Mark);
+        (Disk, _mark, SnapshotMark, _formerMember) = (restored, copy.Mark, null, null);
+        _lastMetadata = copy.Metadata;
         _hasHadOtherDisk = true;
         _boot++;
+    }
+
+    /// <summary>Makes a snapshot of <c>coterie snapshot</c> the store while the node is down, as the manual's rollback does.</summary>
+    public void RestoreSnapshot(DiskCopy snapshot, string name)
+    {
+        RestoreDisk(snapshot);
+        SnapshotMark = name;
     }
 
     /// <summary>Crashes the machine and swaps in another disk, to simulate an operator's mistake or to undo one.</summary>
@@ -289,9 +319,9 @@ public sealed class SimulatedNode
                 await node.StopAsync();
                 Leave();
             }
-            else if (failure is OldStoreException)
+            else if (failure is OldStoreException or TimelineChangedException)
             {
-                SetStoreAside();
+                RestartAfter(failure);
                 return;
             }
             else if (failure is not StorageFailedException)
@@ -299,9 +329,9 @@ public sealed class SimulatedNode
                 _simulation.Fail($"n{Number} stopped itself: {failure}");
             }
         }
-        catch (Exception) when (Node is { Failed: { IsCompletedSuccessfully: true, Result: OldStoreException } })
+        catch (Exception) when (Node is { Failed: { IsCompletedSuccessfully: true, Result: OldStoreException or TimelineChangedException } })
         {
-            SetStoreAside();
+            RestartAfter(await Node.Failed);
             return;
         }
         catch (Exception) when (Node is { Failed: { IsCompletedSuccessfully: true, Result: UnreadableFormatException unreadable } })
@@ -348,13 +378,26 @@ public sealed class SimulatedNode
 
     private async Task MoveHeldStoreAwayAsync(CoterieNode node, TimeProvider time)
     {
-        while (node.OldStore?.EndsWith("may have their only copy", StringComparison.Ordinal) != true)
+        while (node.StoreHold?.Kind != StoreHoldKind.OldAndReplaceable)
         {
             await Task.Delay(TimeSpan.FromSeconds(1), time);
         }
 
         _probes.Hit("old store moved away by the operator");
         SetStoreAside();
+    }
+
+    private void RestartAfter(Exception failure)
+    {
+        if (failure is OldStoreException)
+        {
+            SetStoreAside();
+            return;
+        }
+
+        _probes.Hit("restart on another timeline");
+        Crash(silent: false);
+        Start();
     }
 
     /// <summary>Restarts the node with an empty store, as the host does after it has found an old one.</summary>
@@ -366,11 +409,8 @@ public sealed class SimulatedNode
         }
 
         _probes.Hit("old store set aside");
-        Crash(silent: false);
         _storesSetAside.Add(Disk);
-        Disk = new MemoryDisk { IsCold = Disk.IsCold };
-        StoresLost++;
-        Start();
+        MoveStoreAway();
     }
 
     /// <summary>Stops the node and removes it from the simulated cluster permanently.</summary>
@@ -393,8 +433,11 @@ public sealed class SimulatedNode
         Random = _random,
         Logging = new SimulatedLogging(_simulation, _log, _probes, Machine.Name),
         MayHaveLostWrites = _options.NoticesLoss && _mark is { HasLost: true },
-        IsFromSnapshot = IsFromSnapshot,
-        RollbackRecorded = () => IsFromSnapshot = false,
+        SnapshotMark = SnapshotMark,
+        RemoveSnapshotMark = () => SnapshotMark = null,
+        FormerMember = _formerMember,
+        StoreHeld = member => _formerMember = member,
+        Confirmed = () => _formerMember = null,
         Passwords = new SimulatedRole(),
         ItemCoordinators = own => _options.ItemCoordinators(this, own),
         FeedCoordinators = own => _options.FeedCoordinators(this, own),

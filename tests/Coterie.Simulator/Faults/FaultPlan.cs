@@ -21,8 +21,10 @@ public sealed class FaultPlan
     private long _vanishAgain;
     private (SimulatedNode Node, DiskCopy Disk, int StoresLost, TimeSpan Taken)? _copy;
 
-    public FaultPlan(SimulatedCluster cluster, FaultOptions options)
+    /// <param name="done">The log of another plan, which this one continues.</param>
+    public FaultPlan(SimulatedCluster cluster, FaultOptions options, List<string>? done = null)
     {
+        Done = done ?? [];
         _cluster = cluster;
         _options = options;
         _random = cluster.Simulation.RandomStream("faults");
@@ -68,7 +70,7 @@ public sealed class FaultPlan
     }
 
     /// <summary>The injected faults and repairs, in order, with their times.</summary>
-    public List<string> Done { get; } = [];
+    public List<string> Done { get; }
 
     /// <summary>The kinds of fault that were drawn and could be injected.</summary>
     public IReadOnlySet<FaultKind> Injected => _injected;
@@ -481,7 +483,7 @@ public sealed class FaultPlan
         Heal(node);
     }
 
-    private void Heal(SimulatedNode node)
+    internal void Heal(SimulatedNode node)
     {
         node.HealMachine();
         if (node.Machine.Process is { } process)

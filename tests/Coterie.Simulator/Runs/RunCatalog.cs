@@ -200,6 +200,7 @@ public static class RunCatalog
         ["missed-range-deletion"] = new MissedRangeDeletionRun(),
         ["steady"] = new SteadyRun(),
         [Swarm] = new SwarmRun(),
+        ["swarm-past"] = new SwarmRun { IsPastOnly = true },
         [Day] = SteadyRun.Day,
         [ManyNodes] = new ManyNodesRun(),
         [ManyNodesJoin] = new ManyNodesJoinRun(),

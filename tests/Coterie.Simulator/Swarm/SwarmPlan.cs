@@ -1,5 +1,6 @@
 using Coterie.Simulator.Faults;
 using Coterie.Simulator.Kernel;
+using Coterie.Simulator.Swarm.Past;
 
 namespace Coterie.Simulator.Swarm;
 
@@ -27,17 +28,22 @@ public sealed class SwarmPlan
         {
             _traits.Add(Layout.FarApart);
         }
+
+        ChoosePast();
     }
 
-    /// <summary>All features, faults and layouts. No two have the same name.</summary>
+    /// <summary>All features, faults, layouts and events of the past. No two have the same name.</summary>
     public static IReadOnlyList<Enum> Traits { get; } =
-        [.. Enum.GetValues<Feature>(), .. Enum.GetValues<FaultKind>(), .. Enum.GetValues<Layout>()];
+        [.. Enum.GetValues<Feature>(), .. Enum.GetValues<FaultKind>(), .. Enum.GetValues<Layout>(), .. Enum.GetValues<PastEvent>()];
 
     public IEnumerable<Layout> Layouts => _traits.OfType<Layout>();
 
     public IEnumerable<Feature> Features => _traits.OfType<Feature>().Order();
 
     public IEnumerable<FaultKind> Faults => _traits.OfType<FaultKind>();
+
+    /// <summary>What may happen to the cluster before the workloads start. Most plans have no past.</summary>
+    public IReadOnlyList<PastEvent> Past => [.. _traits.OfType<PastEvent>()];
 
     public int Datacenters => Has(Layout.OneDatacenter) ? 1 : Has(Layout.TwoDatacenters) ? 2 : 3;
 
@@ -56,7 +62,8 @@ public sealed class SwarmPlan
 
     public override string ToString() =>
         $"layout: {Nodes} nodes, {string.Join(", ", Layouts)}\n"
-        + $"features: {string.Join(", ", Features)}\nfaults: {string.Join(", ", Faults)}";
+        + $"features: {string.Join(", ", Features)}\nfaults: {string.Join(", ", Faults)}"
+        + (Past.Count > 0 ? $"\npast: {string.Join(", ", Past)}" : "");
 
     private void ChooseLayout()
     {
@@ -120,6 +127,14 @@ public sealed class SwarmPlan
             {
                 _traits.Add(fault);
             }
+        }
+    }
+
+    private void ChoosePast()
+    {
+        if (_random.Chance(0.3))
+        {
+            _traits.AddRange(Enum.GetValues<PastEvent>().Where(_ => _random.Chance(0.7)).Cast<Enum>());
         }
     }
 

@@ -3,6 +3,7 @@ using Coterie.Node;
 using Coterie.Simulator.Cluster;
 using Coterie.Simulator.Faults;
 using Coterie.Simulator.Runs;
+using Coterie.Simulator.Swarm.Past;
 
 namespace Coterie.Simulator.Swarm;
 
@@ -40,7 +41,17 @@ public sealed record SwarmRun : ClusterRun
         AsksLossRule = true,
     };
 
+    /// <summary>The faults that also strike in the cluster's past. They lose no data, and leave the members as they are.</summary>
+    private static readonly FaultKind[] FaultsOfThePast =
+    [
+        FaultKind.Kill, FaultKind.Vanish, FaultKind.KillAll, FaultKind.Pause, FaultKind.Cut, FaultKind.CutOneWay, FaultKind.Reset,
+        FaultKind.ClockStep, FaultKind.SlowDisk, FaultKind.SlowLink, FaultKind.HalfOpen, FaultKind.CutDatacenter, FaultKind.ClockAhead,
+    ];
+
     public SwarmRun() => HealLimit = TimeSpan.FromMinutes(3);
+
+    /// <summary>Whether every seed has a past, with all events if it has chosen none, and no workloads follow.</summary>
+    public bool IsPastOnly { get; init; }
 
     protected override ClusterRun For(ulong seed)
     {
@@ -58,6 +69,17 @@ public sealed record SwarmRun : ClusterRun
     {
         var plan = new SwarmPlan(cluster.Simulation.Seed);
         report.Chosen = plan.ToString();
+        if (plan.Past.Count > 0 || IsPastOnly)
+        {
+            RunPast(cluster, faults, plan);
+        }
+
+        if (IsPastOnly)
+        {
+            report.Succeeded++;
+            return;
+        }
+
         var random = cluster.Simulation.RandomStream("swarm");
         var workloads = plan.Features.SelectMany(new Features(plan, random).Of).ToList().ConvertAll(placed => Start(cluster, placed));
         faults.RunFor(Span);
@@ -125,6 +147,15 @@ public sealed record SwarmRun : ClusterRun
         {
             node.Machine.Clock.Offset = 2 * ClockOffsetMax;
         }
+    }
+
+    private void RunPast(SimulatedCluster cluster, FaultPlan faults, SwarmPlan plan)
+    {
+        // The past heals its faults more often than the workloads' plan does, because most of its events need some nodes to serve.
+        var chosen = plan.Faults.Intersect(FaultsOfThePast).ToHashSet();
+        var options = Faults with { Only = chosen, Repair = 4 + (6 * chosen.Count), PauseMax = TimeSpan.FromSeconds(0.5) };
+        new PastRun(cluster, new FaultPlan(cluster, options, faults.Done), plan.Past.Count > 0 ? plan.Past : Enum.GetValues<PastEvent>()).Run();
+        (cluster.Simulation.Network.StallChance, cluster.Simulation.Network.ResetChance) = (Faults.StallChance, Faults.LossChance);
     }
 
     private Running Start(SimulatedCluster cluster, PlacedWorkload placed)

@@ -12,6 +12,9 @@ public interface IEpochGate
     /// <summary>Replica requests from before this epoch are refused (<see cref="Model.Metadata.Ring.RingState.LeastPlaced"/>).</summary>
     Epoch LeastPlaced => Epoch.Zero;
 
+    /// <summary>The id of this node's log entry at an epoch; empty if it does not have that entry. Never blocks.</summary>
+    Guid EntryAt(Epoch epoch) => Guid.Empty;
+
     /// <summary>Whether a request's sender or this node has been replaced, or the sender has been removed.</summary>
     bool IsFenced(NodeId sender, Epoch sent) => false;
 

@@ -83,6 +83,7 @@ internal sealed class ClusterSurvey
 
         var all = ConnectionFindings.Of(this)
             .Concat(QuorumFindings.Of(this))
+            .Concat(OldDiskFindings.Of(this))
             .Concat(NodeFindings.Of(this))
             .Concat(RequestFindings.Of(this))
             .Concat(UpkeepFindings.Of(this));

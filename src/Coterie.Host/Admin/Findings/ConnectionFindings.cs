@@ -65,6 +65,9 @@ internal static class ConnectionFindings
         ConnectFailureKind.NameLookup => "The node may well be running. Check the name with `getent hosts NAME`, and mend DNS.",
         ConnectFailureKind.OtherCluster => "Check the `ClusterName`, `DataDirectory` and `InitialNodes` of the node at that address. "
             + "If it has formed a new cluster on an empty disk, stop it, move its data away, and start it with `Join`.",
+        ConnectFailureKind.Abandoned => OldDiskFindings.ForAbandoned,
+        ConnectFailureKind.OtherHistory =>
+            $"If a rollback is under way, start the remaining nodes on its snapshot. Otherwise: {OldDiskFindings.ForDispute}",
         ConnectFailureKind.OtherNode => "Ask the node at that address for its status. "
             + "One that has started with an empty disk takes its old identity back by itself.",
         _ => "Check the firewall and the routes for the peer port, in both directions.",

@@ -104,10 +104,10 @@ internal static class NodeFindings
             {
                 Kind = FindingKinds.DiskFull,
                 Effect = member.WriteTrouble == Trouble.Full ? $"Writes that need {member.Name} fail, such as those at ALL"
-                    : disk == DiskState.Low ? $"{member.Name} will refuse writes when its disk is full"
+                    : disk == DiskState.Low || report.StoresSetAside is [_, ..] ? $"{member.Name} will refuse writes when its disk is full"
                     : "Dropped tables cannot be brought back, and writes will soon be refused",
                 Cause = $"{member.Name} has a disk that is {disk}{FreeSpace(report)}",
-                Next = WaysToFreeSpace,
+                Next = SetAside(report) + WaysToFreeSpace,
             };
         }
 
@@ -146,19 +146,7 @@ internal static class NodeFindings
     private static IEnumerable<Finding> Setup(Member member, StatusReport report)
     {
         var isStarting = member is { IsUp: true, Peer.Membership: not Membership.Joining } && report.Serving == false;
-        if (report.OldDisk)
-        {
-            yield return new Finding
-            {
-                Kind = FindingKinds.OldDisk,
-                Effect = $"{member.Name} serves no clients and takes no part in quorums",
-                Cause = report.JoinObstacle ?? "its disk is an earlier copy",
-                Next = "Start the nodes that are down. "
-                    + "If that does not help, stop it and move its `store` away, so that the others refill it. "
-                    + "To keep its rows instead, although deleted ones may return, start it once with `--AcceptOldDisk=true`.",
-            };
-        }
-        else if (isStarting || report.JoinObstacle is not null)
+        if (!report.OldDisk && (isStarting || report.JoinObstacle is not null))
         {
             yield return new Finding
             {
@@ -180,6 +168,11 @@ internal static class NodeFindings
             };
         }
     }
+
+    private static string SetAside(StatusReport report) => report.StoresSetAside is [_, ..] stores
+        ? $"Earlier stores take space: {string.Join(", ", stores)}. Move them to another disk, "
+            + "or delete them if all other nodes are up and whole. Dropped tables are kept while they exist. "
+        : "";
 
     private static string FreeSpace(StatusReport report) => report is { FreeBytes: { } free, DiskBytes: { } size }
         ? $" ({ByteSize.Describe(free)} of {ByteSize.Describe(size)} are free)"

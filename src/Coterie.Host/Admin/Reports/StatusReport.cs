@@ -27,6 +27,16 @@ public sealed record StatusReport(
     /// <summary>True if the node refuses all requests because its disk is an earlier copy. See <see cref="JoinObstacle"/>.</summary>
     public bool OldDisk { get; init; }
 
+    /// <summary>With <see cref="OldDisk"/>: Old, OldAndReplaceable, Abandoned or Disputed. Null from versions up to 0.12.0.</summary>
+    public string? OldDiskKind { get; init; }
+
+    /// <summary>The ids of the members that remember a later state of the node's store, without proving it old.</summary>
+    /// <remarks>Null from versions up to 0.12.0.</remarks>
+    public IReadOnlyList<string>? DisputedWith { get; init; }
+
+    /// <summary>The paths of earlier stores in the node's data directory. Null from versions up to 0.12.0.</summary>
+    public IReadOnlyList<string>? StoresSetAside { get; init; }
+
     /// <summary>The reporting node's faults: "wrong clock", "slow disk", "bad network", "too little CPU time".</summary>
     /// <remarks>Null from versions before 0.11.0.</remarks>
     public IReadOnlyList<string>? Sickness { get; init; }

@@ -1,0 +1,54 @@
+using System.Buffers;
+using System.IO.Hashing;
+using System.Text;
+using Coterie.Model.Metadata;
+using Coterie.Model.Wire;
+
+namespace Coterie.Cluster.Transport;
+
+/// <summary>
+/// Says which history of the cluster a store belongs to. Each rollback begins a new timeline, and nodes connect only within one.
+/// See docs/decisions/0052-rollbacks.md.
+/// </summary>
+/// <param name="Last">The last rollback that the store has recorded.</param>
+/// <param name="Pending">The snapshot on which the store has started since, if that rollback is not recorded yet.</param>
+public readonly record struct Timeline(Rollback Last, long? Pending = null) : IWritable
+{
+    public const int Bytes = Rollback.Bytes + 1 + sizeof(long);
+
+    /// <summary>The value of <see cref="Rollback.Snapshot"/> for a snapshot's name. It is never <see cref="Rollback.Declared"/>.</summary>
+    public static long SnapshotNamed(string name) => (long)XxHash64.HashToUInt64(Encoding.UTF8.GetBytes(name)) | 1;
+
+    /// <summary>How a store on this timeline stands to a peer's store.</summary>
+    public TimelineConflict ConflictWith(Timeline peer) => (Pending, peer.Pending) switch
+    {
+        (null, null) => Last.Time == peer.Last.Time ? TimelineConflict.None
+            : Last.Time > peer.Last.Time ? TimelineConflict.PeerMissedRollback
+            : Last.Time <= peer.Last.Previous ? TimelineConflict.MissedRollback
+            : TimelineConflict.MissedRollbackByClock,
+        ({ } own, { } theirs) =>
+            Last.Time == peer.Last.Time && Match(own, theirs) ? TimelineConflict.None : TimelineConflict.PeerLacksSnapshot,
+        (not null, null) => IsRecordedIn(peer.Last) ? TimelineConflict.None : TimelineConflict.PeerLacksSnapshot,
+        (null, not null) => peer.IsRecordedIn(Last) ? TimelineConflict.None : TimelineConflict.PeerIsOnSnapshot,
+    };
+
+    public void Write(IBufferWriter<byte> destination)
+    {
+        Last.Write(destination);
+        destination.WriteBoolean(Pending is not null);
+        destination.WriteInt64(Pending.GetValueOrDefault());
+    }
+
+    /// <exception cref="MalformedDataException">The bytes are not a timeline.</exception>
+    public static Timeline Read(ref ByteReader reader)
+    {
+        var (last, isPending, snapshot) = (Rollback.Read(ref reader), reader.ReadBoolean("pending rollback"), reader.ReadInt64());
+        return new Timeline(last, isPending ? snapshot : null);
+    }
+
+    private static bool Match(long snapshot, long other) => snapshot == other || snapshot == Rollback.Declared || other == Rollback.Declared;
+
+    /// <summary>Whether a record is that of the pending rollback. Other nodes have then recorded it before this one started.</summary>
+    private bool IsRecordedIn(Rollback record) => Pending is { } snapshot && record.Previous == Last.Time && record.Time > Last.Time
+        && Match(snapshot, record.Snapshot);
+}
