@@ -5,7 +5,6 @@ using Coterie.Cli.Status;
 using Coterie.Host.Admin;
 using Coterie.Host.Admin.Snapshots;
 using Coterie.Host.Start;
-using Coterie.Replica.Stores;
 
 namespace Coterie.Cli.Snapshots;
 
@@ -42,7 +41,7 @@ internal static class DeclareRollbackCommand
             return $"no answer from {silent}: start all nodes, or {Choose}";
         }
 
-        if (Labels(static status => status!.OldDiskKind == nameof(StoreHoldKind.Abandoned)) is { Length: > 0 } abandoned)
+        if (Labels(static status => status!.IsAbandoned) is { Length: > 0 } abandoned)
         {
             return $"a rollback is already recorded, which {abandoned} has missed: see coterie status";
         }

@@ -45,6 +45,30 @@ public sealed class OldDiskTests : IDisposable
         Assert.Empty(Directory.GetDirectories(nodes[1].DataDirectory, "store.old-*"));
     }
 
+    [Fact]
+    public async Task A_declared_rollback_withdraws_the_verdict_and_refuses_a_store_that_missed_it()
+    {
+        var nodes = NodeConfiguration.Cluster(_directory.Path, 2);
+        await using var first = nodes[0].Start();
+        await GoBackAsync(nodes[1], replicas: 2);
+        var copy = CopyStore(nodes[1]);
+        await using var held = nodes[1].Start();
+        await held.LineAsync("one of only two copies");
+
+        var declared = await CoterieCommand.RunAsync("declare-rollback", "--yes", "--contact", nodes[0].Admin.ToString());
+        Assert.Contains("The rollback is declared", declared.Output, StringComparison.Ordinal);
+        await held.LineAsync("The cluster has recorded its rollback");
+        await StopAsync(held);
+
+        Directory.Delete(nodes[1].StoreDirectory, recursive: true);
+        Directory.Move(copy, nodes[1].StoreDirectory);
+        await using var abandoned = nodes[1].Start();
+        await abandoned.LineAsync("its store has missed a rollback");
+        await Until.TrueAsync("status gives the advice", async () =>
+            (await CoterieCommand.RunAsync("status", "--contact", nodes[0].Admin.ToString())).Output
+                .Contains("If the rollback was intended", StringComparison.Ordinal));
+    }
+
     /// <summary>Runs the node twice, and leaves it stopped with the store of its first run.</summary>
     private async Task GoBackAsync(NodeConfiguration node, int replicas)
     {
@@ -56,8 +80,7 @@ public sealed class OldDiskTests : IDisposable
             await StopAsync(process);
         }
 
-        var copy = Directory.CreateDirectory(Path.Combine(_directory.Path, "copy")).FullName;
-        Array.ForEach(Directory.GetFiles(node.StoreDirectory), file => File.Copy(file, Path.Combine(copy, Path.GetFileName(file))));
+        var copy = CopyStore(node);
         await using (var process = await node.StartUpAsync())
         {
             await using var client = await Client.ConnectAsync(node.Cql);
@@ -67,6 +90,13 @@ public sealed class OldDiskTests : IDisposable
 
         Directory.Delete(node.StoreDirectory, recursive: true);
         Directory.Move(copy, node.StoreDirectory);
+    }
+
+    private string CopyStore(NodeConfiguration node)
+    {
+        var copy = Directory.CreateDirectory(Path.Combine(_directory.Path, "copy")).FullName;
+        Array.ForEach(Directory.GetFiles(node.StoreDirectory), file => File.Copy(file, Path.Combine(copy, Path.GetFileName(file))));
+        return copy;
     }
 
     private static async Task StopAsync(CoterieProcess process)

@@ -352,6 +352,32 @@ public sealed class RestoredDiskTests
     });
 
     [Fact]
+    public void Dropped_tables_are_kept_on_a_disk_that_is_nearly_full_while_a_store_is_set_aside()
+    {
+        var isNearlyFull = false;
+        Run(Usual with { Engine = engine => new FillingDisk(engine, () => isNearlyFull) }, Leaderless, script =>
+        {
+            isNearlyFull = false;
+            var nodes = script.Cluster.Nodes;
+            script.Must("CREATE TABLE d.u (k int PRIMARY KEY)", "DROP TABLE d.u");
+            foreach (var node in nodes)
+            {
+                var copy = node.CopyDisk();
+                script.Wait(5);
+                GoBack(node, copy);
+                script.Await(() => node.StoresSetAside.Count > 0);
+                AwaitWhole(script);
+            }
+
+            isNearlyFull = true;
+            script.Wait(60);
+            Assert.NotEmpty(nodes[0].Node!.Metadata.Keyspaces["d"].Dropped);
+            nodes[2].DeleteStoresSetAside();
+            script.Await(() => nodes[0].Node!.Metadata.Keyspaces["d"].Dropped.IsEmpty);
+        });
+    }
+
+    [Fact]
     public void A_copy_from_before_the_format_level_rose_is_detected() =>
         Run(Usual with { Program = new FormatLevel(10) }, Leaderless, static script =>
         {
@@ -450,5 +476,10 @@ public sealed class RestoredDiskTests
     {
         using var rows = node.Engine!.Scan(StorageArea.Data, [], [0xFF], reverse: false);
         return !rows.MoveNext();
+    }
+
+    private sealed class FillingDisk(IStorageEngine inner, Func<bool> isNearlyFull) : WrappedEngine(inner), IStorageEngine
+    {
+        bool IStorageEngine.IsRunningFull => isNearlyFull();
     }
 }

@@ -25,6 +25,16 @@ public sealed class SwarmMistakeTests
         .MustBeFound([Feature.Counters, FaultKind.OldDisk, Layout.OneDatacenter, Layout.ThreeCopies], 1500, "which is too");
 
     [Fact]
+    public void A_rollback_that_is_not_recorded_is_found() =>
+        new SwarmRun { IsPastOnly = true, Cluster = new() { NoticesRollbacks = false } }
+            .MustBeFound(new SwarmRun { IsPastOnly = true }, 100, "has a healthy store, but");
+
+    [Fact]
+    public void An_earlier_copy_that_stays_in_service_is_found() =>
+        new SwarmRun { IsPastOnly = true, Cluster = new() { NoticesOldDisks = false } }
+            .MustBeFound(new SwarmRun { IsPastOnly = true }, 100, "whose store is Old,");
+
+    [Fact]
     public void Rows_that_move_without_their_timestamp_ceiling_are_found() =>
         new SwarmRun { Cluster = new() { Tampering = static _ => UncarriedCeilings.Tampering() } }.MustBeFound(
             [Feature.ServerTimestamps, FaultKind.Leave, Layout.OneDatacenter, Layout.OneCopy, Layout.ClocksApart],

@@ -84,6 +84,9 @@ public sealed record SimulatedClusterOptions
     /// <summary>Whether a node can find out that its disk is an earlier copy. False plants <see cref="Mistakes.EverNewStore"/>.</summary>
     public bool NoticesOldDisks { get; init; } = true;
 
+    /// <summary>Whether a node finds the mark in a snapshot. False is a planted mistake: no rollback is then recorded.</summary>
+    public bool NoticesRollbacks { get; init; } = true;
+
     /// <summary>Null if the nodes make and restore no backups.</summary>
     public Backups.SimulatedBackups? Backups { get; init; }
 

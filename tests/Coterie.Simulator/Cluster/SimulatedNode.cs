@@ -234,6 +234,8 @@ public sealed class SimulatedNode
         Start();
     }
 
+    public void DeleteStoresSetAside() => _storesSetAside.Clear();
+
     /// <summary>Copies the durable state, as a snapshot of the volume does. The node may be running.</summary>
     public DiskCopy CopyDisk() => new(Number, Disk.Copy(), _mark, LastMetadata);
 
@@ -433,8 +435,9 @@ public sealed class SimulatedNode
         Random = _random,
         Logging = new SimulatedLogging(_simulation, _log, _probes, Machine.Name),
         MayHaveLostWrites = _options.NoticesLoss && _mark is { HasLost: true },
-        SnapshotMark = SnapshotMark,
+        SnapshotMark = _options.NoticesRollbacks ? SnapshotMark : null,
         RemoveSnapshotMark = () => SnapshotMark = null,
+        HasStoreSetAside = () => _storesSetAside.Count > 0,
         FormerMember = _formerMember,
         StoreHeld = member => _formerMember = member,
         Confirmed = () => _formerMember = null,

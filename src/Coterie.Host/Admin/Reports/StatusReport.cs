@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization;
 using Coterie.Replica.Deletes;
+using Coterie.Replica.Stores;
 
 namespace Coterie.Host.Admin;
 
@@ -29,6 +30,8 @@ public sealed record StatusReport(
 
     /// <summary>With <see cref="OldDisk"/>: Old, OldAndReplaceable, Abandoned or Disputed. Null from versions up to 0.12.0.</summary>
     public string? OldDiskKind { get; init; }
+
+    internal bool IsAbandoned => OldDiskKind == nameof(StoreHoldKind.Abandoned);
 
     /// <summary>The ids of the members that remember a later state of the node's store, without proving it old.</summary>
     /// <remarks>Null from versions up to 0.12.0.</remarks>

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Net;
+using Coterie.Model.Ids;
 using Coterie.Model.Metadata;
 using Coterie.Replica.Stores;
 using Coterie.Simulator.Cluster;
@@ -24,6 +25,7 @@ internal sealed class PastRun(SimulatedCluster cluster, FaultPlan faults, IReadO
     private readonly SeededRandom _random = cluster.Simulation.RandomStream("past");
     private readonly PastTables _tables = new(cluster, cluster.Simulation.RandomStream("past tables"));
     private readonly StoreRules _rules = new(cluster);
+    private readonly List<NodeId> _ids = [.. cluster.Nodes.Select(static node => node.Node!.Id)];
     private readonly List<Snapshot> _snapshots = [];
     private readonly List<Copy> _copies = [];
 
@@ -196,7 +198,7 @@ internal sealed class PastRun(SimulatedCluster cluster, FaultPlan faults, IReadO
         }
 
         // A store from an earlier rollback to this snapshot looks like a node that has recorded this one, so it stays down until then.
-        if (isReused)
+        if (isReused || _rules.Suspects.Exists(node => _rules.StandingOf(node) == Standing.AbandonedBranch))
         {
             cluster.Simulation.Network.HealAll();
             _rules.Healthy.ForEach(faults.Heal);
@@ -279,13 +281,17 @@ internal sealed class PastRun(SimulatedCluster cluster, FaultPlan faults, IReadO
         }
 
         node.Kill();
-        node.Machine.Address = new IPAddress([10, 200, (byte)++_moves, (byte)node.Number]);
+        MoveTo(node, new IPAddress([10, 200, (byte)++_moves, (byte)node.Number]));
+        faults.Note($"moved {node.Machine.Name} to {node.Machine.Address}");
+    }
+
+    private void MoveTo(SimulatedNode node, IPAddress address)
+    {
+        node.Machine.Address = address;
         foreach (var other in cluster.Nodes)
         {
             other.MoveTo(other.Machine.Address, cluster.Nodes.Select(static one => one.Machine.Address));
         }
-
-        faults.Note($"moved {node.Machine.Name} to {node.Machine.Address}");
     }
 
     /// <summary>The setting must do nothing for an abandoned store. An old one counts as healthy once it is accepted.</summary>
@@ -351,12 +357,11 @@ internal sealed class PastRun(SimulatedCluster cluster, FaultPlan faults, IReadO
             cluster.Probes.Hit("excused: old disk not detected");
         }
 
-        // An empty store is recognized by its address, or by the id that is noted when a store is held.
-        if (node.Node?.StoreHold is null && _rules.Healthy[0].LastMetadata.MemberAt(node.Peer) is null)
+        // The id of a store that is not held is not noted, so its empty successor needs the address that the cluster knows.
+        if (node.Node?.StoreHold is null)
         {
             node.Kill();
-            node.Start();
-            Await(() => node.Node?.StoreHold is not null || _rules.Healthy[0].LastMetadata.MemberAt(node.Peer) is not null, "it has no id");
+            MoveTo(node, _rules.Healthy[0].LastMetadata.Nodes[_ids[node.Number - 1]].PeerAddress.Address);
         }
 
         faults.Note($"emptied the store of {node.Machine.Name}");

@@ -42,6 +42,8 @@ internal sealed class StoreRules(SimulatedCluster cluster)
 
     public void Set(SimulatedNode node, Standing? standing)
     {
+        // An earlier copy stops for good if it learns that its member has since resumed with an empty store at another address.
+        node.MayBeRefused = standing is Standing.Old or Standing.OldUnnoticed;
         _standings.Remove(node.Number);
         if (standing is { } known)
         {
@@ -92,7 +94,7 @@ internal sealed class StoreRules(SimulatedCluster cluster)
     private bool IsOverdue(SimulatedNode node) => StandingOf(node) switch
     {
         null => !node.IsServing && (_standings.Count < 2 || node.Node?.Status.Obstacle is null),
-        Standing.Old => node.Node?.StoreHold is null or { Kind: StoreHoldKind.Old },
+        Standing.Old => node.Refused is null && node.Node?.StoreHold is null or { Kind: StoreHoldKind.Old },
         Standing.Abandoned => node.Node?.StoreHold?.Kind != StoreHoldKind.Abandoned,
         _ => false,
     };

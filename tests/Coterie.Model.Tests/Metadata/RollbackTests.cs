@@ -1,0 +1,38 @@
+using Coterie.Model.Metadata;
+
+namespace Coterie.Model.Tests.Metadata;
+
+public sealed class RollbackTests
+{
+    private const string Bytes = "000000000000000900000000000000000000000000000007";
+
+    private static readonly RecordRollback Record = new(new Rollback(9, 0, 7));
+    private static readonly ClusterMetadata Snapshot = ClusterMetadata.Empty with { FormatLevel = RecordRollback.Since };
+
+    [Fact]
+    public void The_entry_has_the_documented_bytes()
+    {
+        Assert.Equal("0119" + Bytes, Convert.ToHexString(MetadataCodec.Encode(Record)));
+        Assert.Equal(Record, MetadataCodec.DecodeChange(MetadataCodec.Encode(Record)));
+    }
+
+    [Fact]
+    public void Metadata_of_level_12_ends_with_the_last_rollback()
+    {
+        var encoded = MetadataCodec.Encode(MetadataTransition.Apply(Snapshot, Record).Metadata);
+        Assert.Matches($"^08000C.*{Bytes}$", Convert.ToHexString(encoded));
+        Assert.Equal(Record.Rollback, MetadataCodec.DecodeMetadata(encoded).Rollback);
+    }
+
+    [Fact]
+    public void Only_the_first_proposal_for_a_snapshot_has_an_effect()
+    {
+        var second = MetadataTransition.Apply(MetadataTransition.Apply(Snapshot, Record).Metadata, new RecordRollback(new(12, 0, 7)));
+        Assert.Equal((false, Record.Rollback), (second.Changed, second.Metadata.Rollback));
+    }
+
+    [Fact]
+    public void A_rollback_is_later_than_the_one_before_whatever_the_clock() => Assert.Equal(
+        new RecordRollback(new(1001, 1000, 7)),
+        new RecordRollback(new(0, 1000, 7)).At(DateTimeOffset.FromUnixTimeMilliseconds(5), RecordRollback.Since));
+}
