@@ -343,7 +343,9 @@ public sealed class MetadataService : IMetadataView, IMetadataChanger, IEpochGat
             await AnnounceAsync(metadata, last, concernsDead: false, _stopping.Token);
         }
 
-        return mayTakeOver || _skipsTakeOverDelay ? await DecidedAtAsync(new TakeOver([], []) { Loss = mayFence ? loss : null }) : null;
+        // An operator who has accepted an old store has confirmed its loss already.
+        mayTakeOver |= _skipsTakeOverDelay || !_recovery.HasLostStore;
+        return mayTakeOver ? await DecidedAtAsync(new TakeOver([], []) { Loss = mayFence ? loss : null }) : null;
     }
 
     private async Task<long?> DecidedAtAsync(MembershipChange change)

@@ -178,6 +178,10 @@ public sealed class AcceptedDiskTests
         Accept(script, old);
         nodes[0].Start();
         nodes[1].Start();
+
+        // Empty nodes wait a minute before they give up their votes, unless an operator confirms the loss.
+        script.AwaitLinks();
+        script.TakeOver(via: 2);
         ExpectService(script);
     });
 
@@ -219,13 +223,8 @@ public sealed class AcceptedDiskTests
         return held;
     }
 
-    /// <summary>Confirms the loss as <c>coterie take-over</c> does, which spares the minute that the voters would wait.</summary>
     private static void ExpectService(Script script)
     {
-        var contact = script.Cluster.Nodes[2];
-        script.Await(() => contact.IsServing);
-        script.AwaitLinks();
-        script.TakeOver(via: 2);
         AwaitWhole(script);
         script.Must("CREATE TABLE k.u (p bigint PRIMARY KEY)", "UPDATE k.t SET v = 8 WHERE p = 7 IF v = 7");
         Assert.Equal([8L], script.Longs("SELECT v FROM k.t WHERE p = 7", All));
