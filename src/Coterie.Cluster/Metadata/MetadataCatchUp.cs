@@ -148,7 +148,7 @@ internal sealed class MetadataCatchUp(
             {
                 var wanted = log.Current.Epoch.Next;
                 var reply = await ask(MetadataMessages.JustEpoch(wanted), cancellationToken);
-                if (reply is not ({ Status: ReplyStatus.Ok } or { Status: ReplyStatus.Failed, Body.Length: > 0 }))
+                if (reply.Status != ReplyStatus.Ok)
                 {
                     return false;
                 }
@@ -186,8 +186,7 @@ internal sealed class MetadataCatchUp(
 
                 if (entries.Count == 0 || log.Current.Epoch >= theirs)
                 {
-                    // A voter that refuses has outdated votes. Its entries are valid, but its epoch confirms nothing.
-                    return reply.Status == ReplyStatus.Ok && log.Current.Epoch >= theirs && theirs >= applied;
+                    return log.Current.Epoch >= theirs && theirs >= applied;
                 }
             }
         }

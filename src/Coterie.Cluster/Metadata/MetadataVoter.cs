@@ -54,10 +54,7 @@ internal sealed class MetadataVoter(
                 Verb.MetadataPull => recovery.IsUnresolved && !IsBeforeTakeOver(body) ? null : OnPull(body),
                 _ => null,
             };
-
-            // An accepted old store may have the only log. Its refusal carries the entries, so that others can catch up for a takeover.
-            var entries = answer is null && verb == Verb.MetadataPull && !recovery.HasLostStore ? OnPull(body) : null;
-            reply.Send(answer is null ? ReplyStatus.Failed : ReplyStatus.Ok, answer ?? entries);
+            reply.Send(answer is null ? ReplyStatus.Failed : ReplyStatus.Ok, answer);
         }
         catch (Exception problem) when (problem is not OperationCanceledException)
         {
