@@ -17,8 +17,8 @@ internal sealed class CommitStep(PaxosHandler owner, byte[] key, Guid id, Propos
     protected override bool IsOfOneLevel => given is { IsShared: false };
 
     /// <summary>
-    /// Writes the rows although the Paxos state could not be recovered. The commit is recorded only in a state that is stored already, whose
-    /// pending proposal it may end. Otherwise a later Paxos round will rediscover it.
+    /// Writes the rows although the Paxos state could not be recovered. The commit is recorded only in a state that is stored already,
+    /// whose pending proposal it may end. Otherwise a later Paxos round will rediscover it.
     /// </summary>
     public override void NotRecalled()
     {

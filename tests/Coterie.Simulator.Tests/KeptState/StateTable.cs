@@ -183,7 +183,7 @@ public static class StateTable
             static t => t.A_row_from_a_leaving_node_that_restarts_at_the_end_gets_its_record),
         [(State.PendingFeedRows, Removal)] = Scripted("The remaining replicas have them as rows."),
         [(State.PendingFeedRows, Restore)] = Scripted("They are not restored. The new feed begins after the last restored row."),
-        [(State.PendingFeedRows, Rollback)] = Scripted("The feed gets a break, so that readers rebuild from the table. None stays pending."),
+        [(State.PendingFeedRows, Rollback)] = Scripted("None stays pending. The feed gets a break, and its readers rebuild."),
         [(State.PendingFeedRows, Takeover)] = Scripted("The survivors have them as rows."),
     };
 

@@ -150,8 +150,8 @@ public sealed record PartitionState(AcceptorState Next, Proposal? Committed, Imm
     }
 
     /// <summary>
-    /// Brings a state that may be outdated up to one that was <see cref="Recovered"/>: the later commit, the higher promise, and the pending
-    /// proposal that a proposer would choose. It keeps what only this replica knows, which with one copy is everything.
+    /// Brings a state that may be outdated up to one that was <see cref="Recovered"/>: the later commit, the higher promise, and the
+    /// pending proposal that a proposer would choose. It keeps what only this replica knows, which with one copy is everything.
     /// </summary>
     public PartitionState Merged(PartitionState recalled)
     {
