@@ -8,7 +8,7 @@ using Coterie.Host.Start;
 
 namespace Coterie.Cli.Snapshots;
 
-/// <summary><c>coterie declare-rollback</c>: tells nodes that were restored from snapshots of their volumes that they belong together.</summary>
+/// <summary><c>coterie declare-rollback</c>: records that nodes were restored together from snapshots of their volumes.</summary>
 internal static class DeclareRollbackCommand
 {
     private const string Nothing = "nothing was declared";
@@ -90,7 +90,8 @@ internal static class DeclareRollbackCommand
         var failures = (await Task.WhenAll(chosen.Select(DeclareAsync))).OfType<string>().ToList();
         if (failures.Count > 0)
         {
-            return await Removal.RefuseAsync($"{string.Join("; ", failures)}. See coterie status when the others are back", ExitCodes.Failure);
+            var why = $"{string.Join("; ", failures)}. See coterie status when the others are back";
+            return await Removal.RefuseAsync(why, ExitCodes.Failure);
         }
 
         Console.WriteLine("The rollback is declared. When coterie status shows the nodes as ready, run coterie repair.");
@@ -100,7 +101,8 @@ internal static class DeclareRollbackCommand
         {
             try
             {
-                return await client.GetAsync(new AdminTarget(contact, node), "/api/status", AdminJson.Default.StatusReport, cancellationToken);
+                var target = new AdminTarget(contact, node);
+                return await client.GetAsync(target, "/api/status", AdminJson.Default.StatusReport, cancellationToken);
             }
             catch (IOException)
             {

@@ -46,7 +46,7 @@ public readonly record struct Timeline(Rollback Last, long? Pending = null) : IW
         return new Timeline(last, isPending ? snapshot : null);
     }
 
-    private static bool Match(long snapshot, long other) => snapshot == other || snapshot == Rollback.Declared || other == Rollback.Declared;
+    private static bool Match(long one, long other) => one == other || one == Rollback.Declared || other == Rollback.Declared;
 
     /// <summary>Whether a record is that of the pending rollback. Other nodes have then recorded it before this one started.</summary>
     private bool IsRecordedIn(Rollback record) => Pending is { } snapshot && record.Previous == Last.Time && record.Time > Last.Time

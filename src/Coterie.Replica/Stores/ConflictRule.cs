@@ -12,7 +12,7 @@ internal static class ConflictRule
     private const string OperatorChooses = "only an operator can tell which store to keep";
 
     /// <param name="conflicts">The peers on other timelines.</param>
-    /// <param name="testimony">What the witnesses have said; null if the node has started, or is still in its first round of requests.</param>
+    /// <param name="testimony">What the witnesses have said; null if the node has started, or has not asked them all yet.</param>
     public static StoreHold? HoldOf(
         ClusterMetadata metadata, IReadOnlyList<(NodeId Peer, TimelineConflict Conflict)> conflicts, Testimony? testimony)
     {

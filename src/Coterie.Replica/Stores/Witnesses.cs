@@ -65,7 +65,8 @@ internal sealed class Witnesses(bool isStoreNew)
     public bool IsChecking(NodeId node) => IsInFirstRound || (_all.GetValueOrDefault(node) is { } witness && !IsSettled(witness));
 
     /// <summary>Whether the given node may yet turn out to be an accuser.</summary>
-    public bool AwaitsAnswerOf(NodeId node) => IsInFirstRound || _all.GetValueOrDefault(node) is { HasAnswered: false } or { IsOutdated: true };
+    public bool AwaitsAnswerOf(NodeId node) =>
+        IsInFirstRound || _all.GetValueOrDefault(node) is { HasAnswered: false } or { IsOutdated: true };
 
     /// <summary>Makes the next request to a witness due at once, because it is known to be up.</summary>
     /// <param name="mayHaveForgotten">Whether it may have restarted, and so have lost its store.</param>

@@ -37,7 +37,7 @@ public sealed class TimelineTests
     [InlineData("on a later snapshot", "first rollback", TimelineConflict.PeerLacksSnapshot, TimelineConflict.PeerIsOnSnapshot)]
     [InlineData("first rollback", "Monday again", TimelineConflict.MissedRollbackByClock, TimelineConflict.PeerMissedRollback)]
     [InlineData("first rollback", "second rollback", TimelineConflict.MissedRollback, TimelineConflict.PeerMissedRollback)]
-    public void Each_of_two_stores_sees_its_side_of_a_conflict(string one, string other, TimelineConflict ofOne, TimelineConflict ofOther) =>
+    public void Each_store_sees_its_side_of_a_conflict(string one, string other, TimelineConflict ofOne, TimelineConflict ofOther) =>
         Assert.Equal((ofOne, ofOther), (Stores[one].ConflictWith(Stores[other]), Stores[other].ConflictWith(Stores[one])));
 
     [Fact]
@@ -52,7 +52,8 @@ public sealed class TimelineTests
         var bytes = new byte[512];
         var encoded = bytes.AsSpan(0, handshake.Encode(bytes));
         Assert.EndsWith(
-            "047F0000011B58" + "000000000000000200000000000000010000000000000003" + "010000000000000005" + "00112233445566778899AABBCCDDEEFF",
+            "047F0000011B58" + "000000000000000200000000000000010000000000000003"
+                + "010000000000000005" + "00112233445566778899AABBCCDDEEFF",
             Convert.ToHexString(encoded[..^4]),
             StringComparison.Ordinal);
         Assert.Equal(handshake, Handshake.Decode(encoded));

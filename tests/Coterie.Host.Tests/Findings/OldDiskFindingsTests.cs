@@ -26,7 +26,7 @@ public sealed class OldDiskFindingsTests
     [Fact]
     public void A_disk_that_fills_up_names_the_stores_that_were_set_aside()
     {
-        var cluster = new FakeCluster().Change(1, static report => report with { Disk = "nearly full", StoresSetAside = ["/d/store.old-1"] });
+        var cluster = new FakeCluster().Change(1, static r => r with { Disk = "nearly full", StoresSetAside = ["/d/store.old-1"] });
 
         var finding = Assert.Single(cluster.Survey.Findings());
         Assert.StartsWith("Earlier stores take space: /d/store.old-1.", finding.Next, StringComparison.Ordinal);

@@ -154,7 +154,8 @@ public sealed record SwarmRun : ClusterRun
         // The past heals its faults more often than the workloads' plan does, because most of its events need some nodes to serve.
         var chosen = plan.Faults.Intersect(FaultsOfThePast).ToHashSet();
         var options = Faults with { Only = chosen, Repair = 4 + (6 * chosen.Count), PauseMax = TimeSpan.FromSeconds(0.5) };
-        new PastRun(cluster, new FaultPlan(cluster, options, faults.Done), plan.Past.Count > 0 ? plan.Past : Enum.GetValues<PastEvent>()).Run();
+        var events = plan.Past.Count > 0 ? plan.Past : Enum.GetValues<PastEvent>();
+        new PastRun(cluster, new FaultPlan(cluster, options, faults.Done), events).Run();
         (cluster.Simulation.Network.StallChance, cluster.Simulation.Network.ResetChance) = (Faults.StallChance, Faults.LossChance);
     }
 

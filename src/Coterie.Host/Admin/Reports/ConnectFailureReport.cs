@@ -5,7 +5,9 @@ namespace Coterie.Host.Admin;
 
 /// <summary>Why the reporting node cannot open a connection to a peer.</summary>
 /// <param name="Node">The peer's id. Null if only its address is known, as it is to a node that has not joined yet.</param>
-/// <param name="Kind">NoAnswer, NameLookup, OtherNode, OtherCluster, Closed, Certificate, Version, Clock, Abandoned or OtherHistory.</param>
+/// <param name="Kind">
+/// NoAnswer, NameLookup, OtherNode, OtherCluster, Closed, Certificate, Version, Clock, Abandoned or OtherHistory.
+/// </param>
 /// <param name="Detail">The reason as a clause, in which "it" is the peer.</param>
 public sealed record ConnectFailureReport(string? Node, string Address, string Kind, string Detail)
 {

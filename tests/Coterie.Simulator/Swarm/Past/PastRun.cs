@@ -223,7 +223,7 @@ internal sealed class PastRun(SimulatedCluster cluster, FaultPlan faults, IReadO
         faults.Note("declared the rollback");
     }
 
-    /// <summary>Two rollbacks to different branches are ordered by their times, so nothing is promised if the clocks reversed them.</summary>
+    /// <summary>Rollbacks that undo each other are ordered by their times, so nothing is promised if the clocks reversed them.</summary>
     private void DiscardBranchesOutOfOrder()
     {
         foreach (var node in _rules.Suspects.Where(node => node.LastMetadata.Rollback.Time >= Record.Time))

@@ -20,7 +20,7 @@ internal enum TableFate
     Unknown,
 }
 
-/// <summary>The workload of the cluster's past: tables with one row each, on all nodes, which are truncated or dropped at most once.</summary>
+/// <summary>The workload of the past: tables with one row each, on all nodes, which are truncated or dropped at most once.</summary>
 internal sealed class PastTables(SimulatedCluster cluster, SeededRandom random)
 {
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(60);
@@ -35,12 +35,14 @@ internal sealed class PastTables(SimulatedCluster cluster, SeededRandom random)
     public ImmutableSortedDictionary<int, TableFate> Fates { get; set; } = ImmutableSortedDictionary<int, TableFate>.Empty;
 
     public void CreateKeyspace() => Must(
-        $"CREATE KEYSPACE IF NOT EXISTS past WITH replication = {{'class': 'SimpleStrategy', 'replication_factor': {cluster.Nodes.Count}}}");
+        $"CREATE KEYSPACE IF NOT EXISTS past WITH replication = "
+        + $"{{'class': 'SimpleStrategy', 'replication_factor': {cluster.Nodes.Count}}}");
 
     public void Fill(SimulatedNode via)
     {
         var table = ++_created;
-        var isFilled = Try(via, $"CREATE TABLE past.t{table} (k bigint PRIMARY KEY)") && Try(via, $"INSERT INTO past.t{table} (k) VALUES (1)");
+        var isFilled = Try(via, $"CREATE TABLE past.t{table} (k bigint PRIMARY KEY)")
+            && Try(via, $"INSERT INTO past.t{table} (k) VALUES (1)");
         Fates = Fates.SetItem(table, isFilled ? TableFate.Filled : TableFate.Unknown);
     }
 

@@ -4,7 +4,7 @@ using Coterie.Simulator.Kernel;
 
 namespace Coterie.Simulator.Swarm.Past;
 
-/// <summary>What the plan has done to a node's store. A store without a standing is as its node left it, or part of the last rollback.</summary>
+/// <summary>What the plan has done to a node's store. A healthy store, also one of the last rollback, has no standing.</summary>
 internal enum Standing
 {
     /// <summary>It is an earlier copy, and all other nodes durably remember a later start.</summary>
