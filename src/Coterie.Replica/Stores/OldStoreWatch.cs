@@ -37,14 +37,14 @@ public sealed partial class OldStoreWatch(StoreWatchParts parts) : BackgroundLoo
     /// <summary>Why the store is held out of service; null if it is not.</summary>
     public StoreHold? Hold => _hold;
 
-    /// <summary>The witnesses with which nothing is exchanged, because they remember a later state of this store.</summary>
+    /// <summary>The witnesses that remember a later state of this store, unless that has proved it old.</summary>
     public List<NodeId> Accusers
     {
         get
         {
             using (_lock.Enter())
             {
-                return [.. _witnesses.Accusers];
+                return _verdict is null ? [.. _witnesses.Accusers] : [];
             }
         }
     }
