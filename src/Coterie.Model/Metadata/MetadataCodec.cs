@@ -329,17 +329,18 @@ public static class MetadataCodec
             MembershipCodec.WriteNodes(writer, metadata.Ring.Departing);
         }
 
+        if (version >= VersionWithRollback)
+        {
+            metadata.Rollback.Write(writer);
+        }
+
+        // The names come last, because their reader takes all remaining bytes.
         if (version >= VersionWithReset)
         {
             DropCodec.WriteRetiredIds(writer, metadata.RetiredTableIds);
             writer.WriteInt64(metadata.FloorReset.Epoch.Value);
             writer.WriteInt64(metadata.FloorReset.Floor.Milliseconds);
             MemberNameCodec.WriteAll(writer, [.. metadata.Nodes.Values]);
-        }
-
-        if (version >= VersionWithRollback)
-        {
-            metadata.Rollback.Write(writer);
         }
 
         return writer.WrittenSpan.ToArray();
@@ -375,16 +376,16 @@ public static class MetadataCodec
             metadata = metadata with { Ring = metadata.Ring with { Departing = MembershipCodec.ReadNodes(ref reader) } };
         }
 
+        if (source[0] >= VersionWithRollback)
+        {
+            metadata = metadata with { Rollback = Rollback.Read(ref reader) };
+        }
+
         if (source[0] >= VersionWithReset)
         {
             metadata = metadata with { RetiredTableIds = DropCodec.ReadRetiredIds(ref reader) };
             metadata = metadata with { FloorReset = new FloorReset(new Epoch(reader.ReadInt64()), ReadFloor(ref reader)) };
             metadata = metadata with { Nodes = NodesById(MemberNameCodec.ReadAll(ref reader, [.. metadata.Nodes.Values])) };
-        }
-
-        if (source[0] >= VersionWithRollback)
-        {
-            metadata = metadata with { Rollback = Rollback.Read(ref reader) };
         }
 
         reader.ExpectEnd("cluster metadata");

@@ -1,3 +1,5 @@
+using System.Net;
+using Coterie.Model.Ids;
 using Coterie.Model.Metadata;
 
 namespace Coterie.Model.Tests.Metadata;
@@ -17,10 +19,13 @@ public sealed class RollbackTests
     }
 
     [Fact]
-    public void Metadata_of_level_12_ends_with_the_last_rollback()
+    public void Metadata_of_level_12_has_the_last_rollback()
     {
-        var encoded = MetadataCodec.Encode(MetadataTransition.Apply(Snapshot, Record).Metadata);
-        Assert.Matches($"^08000C.*{Bytes}$", Convert.ToHexString(encoded));
+        var address = new IPEndPoint(IPAddress.Loopback, 1);
+        var node = new NodeInfo(new NodeId(Guid.AllBitsSet), address, address, address, "dc", "rack", []);
+        var snapshot = Snapshot with { Nodes = Snapshot.Nodes.Add(node.Id, node) };
+        var encoded = MetadataCodec.Encode(MetadataTransition.Apply(snapshot, Record).Metadata);
+        Assert.Matches($"^08000C.*{Bytes}0{{40}}$", Convert.ToHexString(encoded));
         Assert.Equal(Record.Rollback, MetadataCodec.DecodeMetadata(encoded).Rollback);
     }
 
