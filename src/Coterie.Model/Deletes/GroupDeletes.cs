@@ -12,7 +12,11 @@ namespace Coterie.Model.Deletes;
 /// before the loss could bring back the deleted data, so read repairs are rejected until this replica has been compared with every other replica.</param>
 public sealed record GroupDeletes(PairCuts Cuts, CreationTime Horizon, CreationTime Swept, bool IsIncomplete)
 {
-    public static GroupDeletes Of(int members) => new(PairCuts.None(members), default, default, IsIncomplete: false);
+    /// <summary>
+    /// The state before any exchange. A group has no members if its keyspace's data centres have all left, which a dropped keyspace does
+    /// not prevent. It gets the state of one member, which nothing advances.
+    /// </summary>
+    public static GroupDeletes Of(int members) => new(PairCuts.None(Math.Max(1, members)), default, default, IsIncomplete: false);
 
     /// <summary>Whether to reject repair data that was read at a horizon older than the last sweep's, since it could resurrect deleted rows.</summary>
     public bool RefusesRepair(CreationTime sourceHorizon) => sourceHorizon.CompareTo(Swept) < 0;

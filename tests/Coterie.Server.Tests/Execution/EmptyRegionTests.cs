@@ -1,4 +1,7 @@
 using Coterie.Model.Consistency;
+using Coterie.Model.Metadata;
+using Coterie.Model.Metadata.Drops;
+using Coterie.Model.Metadata.Ring;
 using Coterie.Protocol;
 using Coterie.Server.Tests.Dynamo;
 using Coterie.Server.Tests.Fixtures;
@@ -15,9 +18,11 @@ public sealed class EmptyRegionTests : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
-        _cluster = await TestCluster.StartAsync(
-            nodes: 2,
-            static options => options with { Datacenter = options.PeerAddress.Equals(TestCluster.PeerAddress(0)) ? "east" : "west" });
+        _cluster = await TestCluster.StartAsync(nodes: 2, static options => options with
+        {
+            Datacenter = options.PeerAddress.Equals(TestCluster.PeerAddress(0)) ? "east" : "west",
+            Ring = options.Ring with { CheckInterval = TimeSpan.FromMilliseconds(50), GatherFor = TimeSpan.Zero, StepMin = TimeSpan.Zero },
+        });
         _west = await _cluster.ConnectAsync(1);
     }
 
@@ -111,6 +116,45 @@ public sealed class EmptyRegionTests : IAsyncLifetime
         {
             var refused = await _west.QueryAsync($"{statement} WITH replication = {{{Topology}, 'north': 1}}");
             Assert.Contains("there is no such data centre", refused.Error().Message, StringComparison.Ordinal);
+        }
+    }
+
+    [Fact]
+    [Integration]
+    public async Task A_dropped_keyspace_whose_only_region_has_left_stops_no_other_and_can_get_copies_again()
+    {
+        await using var east = await _cluster.ConnectAsync(0);
+        await east.RunAsync(
+            $"CREATE KEYSPACE k WITH replication = {{{Topology}, 'east': 1}}",
+            $"CREATE KEYSPACE old WITH replication = {{{Topology}, 'west': 1}}",
+            "CREATE TABLE k.t (p int PRIMARY KEY)",
+            "CREATE TABLE old.t (p int PRIMARY KEY)",
+            "DROP KEYSPACE old");
+        await ChangeAsync(new RemoveNode(_cluster.Nodes[1].Id, IsGone: false), static metadata => metadata.Nodes.Count == 1);
+
+        await east.RunAsync("INSERT INTO k.t (p) VALUES (1)");
+        Assert.Equal([1], await east.IntsAsync("SELECT p FROM k.t"));
+
+        await ChangeAsync(new UndropKeyspace(_cluster.Nodes[0].Metadata.DroppedKeyspaces.Keys.Single(), "old"), static _ => true);
+        Assert.Equal(ErrorCode.Unavailable, (await east.QueryAsync("SELECT p FROM old.t")).Error().Code);
+        await east.RunAsync($"ALTER KEYSPACE old WITH replication = {{{Topology}, 'east': 1}}");
+        await UntilAsync(static metadata => metadata.Keyspaces["old"].PendingReplication is null);
+        await east.RunAsync("INSERT INTO old.t (p) VALUES (2)");
+        Assert.Equal([2], await east.IntsAsync("SELECT p FROM old.t"));
+    }
+
+    private async Task ChangeAsync(MetadataChange change, Func<ClusterMetadata, bool> isDone)
+    {
+        Assert.True((await _cluster.Nodes[0].MetadataChanger!.ChangeAsync(change, CancellationToken.None)).Outcome.Changed);
+        await UntilAsync(isDone);
+    }
+
+    private async Task UntilAsync(Func<ClusterMetadata, bool> holds)
+    {
+        using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(2));
+        while (!holds(_cluster.Nodes[0].Metadata))
+        {
+            await Task.Delay(20, limit.Token);
         }
     }
 
