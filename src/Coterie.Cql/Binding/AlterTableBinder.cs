@@ -14,14 +14,15 @@ internal static class AlterTableBinder
         var keyspace = scope.KeyspaceOf(alter.Table);
         scope.RefuseSystem(keyspace);
         var types = scope.TypesOf(keyspace);
-        if (alter.Alteration is AddColumnsSyntax add && scope.Metadata.Table(keyspace, alter.Table.Name) is { } table)
+        var table = scope.Metadata.Table(keyspace, alter.Table.Name);
+        if (alter.Alteration is AddColumnsSyntax add && table is not null)
         {
             CounterRules.CheckAdded(table, add.Columns.Select(column => (column.Name, types.BindOfColumn(column))));
         }
 
         return new SchemaPlan
         {
-            Change = new AlterTable(keyspace, alter.Table.Name, alter.IfExists, Bind(alter.Alteration, types)),
+            Change = new AlterTable(keyspace, alter.Table.Name, alter.IfExists, Bind(alter.Alteration, types, table)),
             ChangeType = "UPDATED",
             Keyspace = keyspace,
             Table = alter.Table.Name,
@@ -30,13 +31,13 @@ internal static class AlterTableBinder
         };
     }
 
-    private static TableAlteration Bind(AlterationSyntax alteration, TypeBinder types) => alteration switch
+    private static TableAlteration Bind(AlterationSyntax alteration, TypeBinder types, TableSchema? table) => alteration switch
     {
         AddColumnsSyntax add => new AddColumns(
             [.. add.Columns.Select(column => new AddedColumn(column.Name, types.BindOfColumn(column), column.IsStatic))], add.IfNotExists),
         DropColumnsSyntax drop => new DropColumns(drop.Names, drop.IfExists, drop.Microseconds is { } microseconds ? TimeOf(microseconds) : null),
         RenameColumnsSyntax rename => new RenameColumns(rename.Names),
-        SetOptionsSyntax set => Bind(set.Options),
+        SetOptionsSyntax set => Bind([.. set.Options.Where(option => !RepeatsFixed(option, table))]),
         _ => throw new CqlInvalidException("The alteration is not supported"),
     };
 
@@ -44,6 +45,15 @@ internal static class AlterTableBinder
         microseconds >= 0 && microseconds / 1_000 <= DateTimeOffset.MaxValue.ToUnixTimeMilliseconds()
             ? DateTimeOffset.UnixEpoch.AddTicks(microseconds * TimeSpan.TicksPerMicrosecond)
             : throw new CqlInvalidException($"{microseconds} microseconds is not a valid time for dropping a column");
+
+    /// <summary>Whether the option cannot be altered, but already has this value. Tools that repeat all options send such ones.</summary>
+    private static bool RepeatsFixed(OptionSyntax option, TableSchema? table)
+    {
+        return table is not null && TableOption.Named(option.Name) is { WhyFixed: not null }
+            && ValueIn(TableOptionsBinder.Bind([option], out _)) == ValueIn(table.Options);
+
+        string? ValueIn(TableOptions options) => TableOption.ExtensionsOf(options).FirstOrDefault(one => one.Key == option.Name).Value;
+    }
 
     private static SetTableOptions Bind(ImmutableArray<OptionSyntax> options)
     {
