@@ -104,6 +104,9 @@ public sealed class StartRefusalTests : IDisposable
         var node = NodeConfiguration.Cluster(_directory.Path, 1)[0];
         var right = await CoterieCommand.RunAsync("check-config", node.Write());
         Assert.Equal((0, "the configuration is valid"), (right.ExitCode, right.Output.Trim()));
+        var warned = await CoterieCommand.RunAsync("check-config", node.Write(), "--DataDirectory=data");
+        Assert.Equal(0, warned.ExitCode);
+        Assert.Contains("warning: command line: DataDirectory 'data' is relative", warned.Error, StringComparison.Ordinal);
         var wrong = await CoterieCommand.RunAsync("check-config", node.Write(), "--Cql:Tls=Required");
         Assert.Equal(Refused, wrong.ExitCode);
         Assert.Contains("Tls:Certificate is missing", wrong.Error, StringComparison.Ordinal);
