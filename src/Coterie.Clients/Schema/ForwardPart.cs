@@ -34,7 +34,10 @@ internal sealed partial record ForwardPart(string Text, int? UndoLine, bool IsDo
         foreach (var marker in markers)
         {
             text.Append(Part(start..marker.Start)).Append(';');
-            (start, isUndo) = (marker.End, marker.Kind == MarkerKind.Stage ? isUndo : marker.Kind == MarkerKind.Down);
+
+            // A comment that may be an ordinary one must not end an undoing part.
+            isUndo = marker.Kind == MarkerKind.Down || (isUndo && marker is not { Kind: MarkerKind.Up, IsCertain: true });
+            start = marker.End;
         }
 
         return text.Append(Part(start..)).ToString();

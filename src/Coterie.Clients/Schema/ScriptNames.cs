@@ -50,10 +50,10 @@ internal sealed partial class ScriptNames(IReadOnlyList<string> names)
     /// undo script have in common: the words of the name without the direction, or the version for Flyway and golang-migrate.
     /// </summary>
     private static IEnumerable<string> StepsUndoneBy(string name) =>
-        WithoutOneOf(UndoWords, name).Append(FlywayStepOf(name, kind: "U")).Append(VersionStepOf(name, ".down.cql")).OfType<string>();
+        WithoutOneOf(UndoWords, name).Append(FlywayStepOf(name, kind: "U")).Append(VersionStepOf(name, "down")).OfType<string>();
 
     private static IEnumerable<string> StepsOf(string name) => WithoutOneOf(ForwardWords, name)
-        .Append(string.Join(' ', WordsOf(name))).Append(FlywayStepOf(name, kind: "V")).Append(VersionStepOf(name, ".up.cql"))
+        .Append(string.Join(' ', WordsOf(name))).Append(FlywayStepOf(name, kind: "V")).Append(VersionStepOf(name, "up"))
         .OfType<string>();
 
     /// <summary>For each of these words in a file's name, returns the name's other words.</summary>
@@ -68,9 +68,9 @@ internal sealed partial class ScriptNames(IReadOnlyList<string> names)
     private static string[] WordsOf(string name) =>
         (IsFile(name) ? name[..^".cql".Length] : name).ToUpperInvariant().Split(['.', '_', '-', ' ', '/', '\\']);
 
-    private static string? VersionStepOf(string name, string ending) =>
-        name.EndsWith(ending, StringComparison.OrdinalIgnoreCase) && Numbered().Match(name) is { Success: true } match
-        && match.Groups["prefix"].Length == 0
+    private static string? VersionStepOf(string name, string direction) =>
+        IsFile(name) && WordsOf(name)[^1].Equals(direction, StringComparison.OrdinalIgnoreCase)
+        && Numbered().Match(name) is { Success: true } match && match.Groups["prefix"].Length == 0
             ? $"#{VersionOf(match)}"
             : null;
 
