@@ -17,15 +17,17 @@ internal static class DeclareRollbackCommand
     {
         var named = new Argument<string[]>("NODE") { Description = "The nodes that were restored (id, name or address; default: all)" };
         var yes = new Option<bool>("--yes") { Description = "Do not ask before restarting the nodes" };
+        var minority = new Option<bool>("--minority") { Description = "Allow half of the nodes or fewer. The others must then be emptied" };
         var contact = new AdminContact();
         var command = new Command("declare-rollback", "Record that the nodes were restored together from snapshots of their volumes")
         {
-            named, yes,
+            named, yes, minority,
         };
         contact.AddTo(command);
         command.SetAction((result, cancellationToken) => contact.RunAsync(
             result,
-            (client, admin) => RunAsync(client, admin, result.GetValue(named) ?? [], result.GetValue(yes), cancellationToken),
+            (client, admin) => RunAsync(
+                client, admin, result.GetValue(named) ?? [], result.GetValue(yes), result.GetValue(minority), cancellationToken),
             cancellationToken));
         return command;
     }
@@ -43,7 +45,8 @@ internal static class DeclareRollbackCommand
 
         if (Labels(static status => status!.IsAbandoned) is { Length: > 0 } abandoned)
         {
-            return $"a rollback is already recorded, which {abandoned} has missed: see coterie status";
+            return $"a rollback is already recorded, which {abandoned} has missed. "
+                + "If that rollback was undone, stop the nodes that have it, restart the others, and name them";
         }
 
         // The longest log would be copied to the others, and may hold a TRUNCATE that the rollback was meant to undo.
@@ -61,7 +64,7 @@ internal static class DeclareRollbackCommand
     }
 
     private static async Task<int> RunAsync(
-        AdminClient client, IPEndPoint contact, string[] named, bool isConfirmed, CancellationToken cancellationToken)
+        AdminClient client, IPEndPoint contact, string[] named, bool isConfirmed, bool mayBeMinority, CancellationToken cancellationToken)
     {
         var members = (await client.GetAsync(contact, "/api/status", AdminJson.Default.StatusReport, cancellationToken)).Nodes;
         if (Array.Find(named, name => NamedNode.Find(members, name) is null) is { } unknown)
@@ -70,6 +73,13 @@ internal static class DeclareRollbackCommand
         }
 
         List<PeerReport> chosen = named.Length == 0 ? [.. members] : [.. named.Select(name => NamedNode.Find(members, name)!).Distinct()];
+        if (2 * chosen.Count <= members.Count && !mayBeMinority)
+        {
+            var why = $"{Nothing}: {chosen.Count} of {members.Count} nodes cannot record a rollback, and would serve nobody. "
+                + "Add --minority if you will empty the others";
+            return await Removal.RefuseAsync(why, ExitCodes.Failure);
+        }
+
         var nodes = await Task.WhenAll(chosen.Select(async node => (Node: node, Status: await StatusOfAsync(node))));
         foreach (var (node, status) in nodes)
         {
@@ -81,7 +91,7 @@ internal static class DeclareRollbackCommand
             return await Removal.RefuseAsync($"{Nothing}: {problem}", ExitCodes.Failure);
         }
 
-        Console.WriteLine("These nodes restart, and all feeds get a break. Every other store is refused from then on.");
+        Console.WriteLine("These nodes restart, and all feeds get a break. At format level 12 or later, every other store is then refused.");
         if (await Removal.ConfirmAsync(isConfirmed, "Declare the rollback?", Nothing) is { } exitCode)
         {
             return exitCode;

@@ -1,5 +1,6 @@
 using System.Net;
 using Coterie.Cluster.Transport;
+using Coterie.Model.Metadata;
 using Coterie.Model.Threading;
 using Microsoft.Extensions.Logging;
 
@@ -146,8 +147,9 @@ internal sealed class MetadataCatchUp(
         {
             while (true)
             {
-                var wanted = log.Current.Epoch.Next;
-                var reply = await ask(MetadataMessages.JustEpoch(wanted), cancellationToken);
+                var own = log.Current;
+                var (wanted, previous) = (own.Epoch.Next, own.FormatLevel >= RecordRollback.Since ? log.IdAt(own.Epoch) : Guid.Empty);
+                var reply = await ask(MetadataMessages.Pull(wanted, previous), cancellationToken);
                 if (reply.Status != ReplyStatus.Ok)
                 {
                     return false;

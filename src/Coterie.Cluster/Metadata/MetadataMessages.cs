@@ -142,6 +142,27 @@ internal static class MetadataMessages
         return epoch;
     }
 
+    /// <summary>Encodes a pull request.</summary>
+    /// <param name="previous">From format level 12, the id of the sender's entry before the wanted one; otherwise empty.</param>
+    public static byte[] Pull(Epoch wanted, Guid previous)
+    {
+        var writer = Begin(wanted);
+        if (previous != Guid.Empty)
+        {
+            writer.WriteGuid(previous);
+        }
+
+        return writer.WrittenSpan.ToArray();
+    }
+
+    public static (Epoch Wanted, Guid Previous) ReadPull(ReadOnlySpan<byte> source)
+    {
+        var reader = Open(source, out var wanted);
+        var previous = reader.Remaining == 0 ? Guid.Empty : reader.ReadGuid();
+        reader.ExpectEnd("pull");
+        return (wanted, previous);
+    }
+
     /// <summary>Encodes a pull reply: the replier's epoch and as many requested entries as fit (at least one, if any).</summary>
     public static byte[] Entries(Epoch current, List<byte[]> entries)
     {

@@ -102,6 +102,13 @@ public sealed class MetadataService : IMetadataView, IMetadataChanger, IEpochGat
         remove => _log.Changed -= value;
     }
 
+    /// <inheritdoc cref="MetadataVoter.LogDiffers"/>
+    public event Action<NodeId>? LogDiffers
+    {
+        add => _voter.LogDiffers += value;
+        remove => _voter.LogDiffers -= value;
+    }
+
     /// <summary>Raised when the node must be stopped: consensus is violated, the format is unreadable, or it was replaced.</summary>
     public event Action<Exception>? Broken;
 

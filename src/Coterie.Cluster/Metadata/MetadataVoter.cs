@@ -20,6 +20,9 @@ internal sealed class MetadataVoter(
     private readonly TaskCompletionSource _idle = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private int _working = 1;
 
+    /// <summary>Raised with a node whose log has another entry than this one's at some epoch.</summary>
+    public event Action<NodeId>? LogDiffers;
+
     public void Handle(in Request request)
     {
         if (Interlocked.Increment(ref _working) > Limits.MetadataRequestsMax)
@@ -51,7 +54,7 @@ internal sealed class MetadataVoter(
                 Verb.MetadataCommit => await OnCommitAsync(from, body),
 
                 // A voter that has lost its votes serves no pulls: another such voter would rely on its epoch, which may be too low.
-                Verb.MetadataPull => recovery.IsUnresolved && !IsBeforeTakeOver(body) ? null : OnPull(body),
+                Verb.MetadataPull => recovery.IsUnresolved && !IsBeforeTakeOver(body) ? null : OnPull(from, body),
                 _ => null,
             };
             reply.Send(answer is null ? ReplyStatus.Failed : ReplyStatus.Ok, answer);
@@ -124,11 +127,18 @@ internal sealed class MetadataVoter(
     /// Whether the sender of a pull lacks a takeover. This node may be the only one that has learned it, as when it has finished another
     /// node's proposal. No entry is kept that it could announce, and nothing can be decided until the others have its snapshot.
     /// </summary>
-    private bool IsBeforeTakeOver(byte[] pull) => TakeOver.IsBetween(MetadataMessages.ReadJustEpoch(pull), log.Current.Epoch);
+    private bool IsBeforeTakeOver(byte[] pull) => TakeOver.IsBetween(MetadataMessages.ReadPull(pull).Wanted, log.Current.Epoch);
 
-    private byte[] OnPull(byte[] body)
+    private byte[]? OnPull(NodeId from, byte[] body)
     {
-        var wanted = MetadataMessages.ReadJustEpoch(body);
+        // The sender may have taken entries from a third node since its handshake, and this node's must not be appended to those.
+        var (wanted, previous) = MetadataMessages.ReadPull(body);
+        if (previous != Guid.Empty && log.IdAt(new Epoch(wanted.Value - 1)) is var own && own != Guid.Empty && own != previous)
+        {
+            LogDiffers?.Invoke(from);
+            return null;
+        }
+
         var metadata = log.Current;
         var current = metadata.Epoch;
         if (wanted.Value > 0 && wanted <= current && log.Entry(wanted) is null)

@@ -24,7 +24,7 @@ public readonly record struct Timeline(Rollback Last, long? Pending = null) : IW
     {
         (null, null) => Last.Time == peer.Last.Time ? TimelineConflict.None
             : Last.Time > peer.Last.Time ? TimelineConflict.PeerMissedRollback
-            : Last.Time <= peer.Last.Previous ? TimelineConflict.MissedRollback
+            : Last.Time == 0 || Last.Time == peer.Last.Previous ? TimelineConflict.MissedRollback
             : TimelineConflict.MissedRollbackByClock,
         ({ } own, { } theirs) =>
             Last.Time == peer.Last.Time && Match(own, theirs) ? TimelineConflict.None : TimelineConflict.PeerLacksSnapshot,

@@ -53,20 +53,20 @@ internal readonly struct TimelineCheck(TransportContext context, Func<Timeline?>
 
     /// <summary>
     /// Judges an open connection's handshake again if this node's epoch has changed. Its store may have been empty at the handshake, or its
-    /// log too short to compare.
+    /// log too short to compare. A conflict that was found in another way counts too.
     /// </summary>
     /// <param name="judgedAt">This node's epoch at the connection's last check.</param>
     /// <exception cref="IOException">There is a conflict, so the connection must end.</exception>
     public void Recheck(in Handshake theirs, ref Epoch judgedAt)
     {
-        if (context.Gate.Current is var current && current != judgedAt)
+        var current = context.Gate.Current;
+        if (Peers.ConflictWith(theirs.NodeId) != TimelineConflict.None
+            || (current != judgedAt && ConflictOf(own(), theirs) != TimelineConflict.None))
         {
-            judgedAt = current;
-            if (ConflictOf(own(), theirs) != TimelineConflict.None)
-            {
-                throw new IOException("its store belongs to another history of the cluster");
-            }
+            throw new IOException("its store belongs to another history of the cluster");
         }
+
+        judgedAt = current;
     }
 
     private TimelineConflict ConflictOf(Timeline? ours, in Handshake theirs)

@@ -8,7 +8,7 @@ public enum TimelineConflict
     /// <summary>The peer has recorded a rollback that this store has missed.</summary>
     MissedRollback,
 
-    /// <summary>Each store has recorded a rollback that the other lacks, and the peer's is later by the clocks of that time.</summary>
+    /// <summary>The peer's last rollback does not directly follow this store's, and is later only by the clocks of that time.</summary>
     MissedRollbackByClock,
 
     /// <summary>This store has recorded a rollback that the peer has missed.</summary>

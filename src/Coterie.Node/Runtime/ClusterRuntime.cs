@@ -343,6 +343,7 @@ internal sealed class ClusterRuntime : IAsyncDisposable
             _node.Options.MetadataLog with { Program = _node.Options.Formats.Program });
         metadata.Broken += _node.Fail;
         metadata.Changed += OnChanged;
+        metadata.LogDiffers += Messenger.PeerTimelines.NoteOtherLog;
         return metadata;
     }
 

@@ -107,6 +107,9 @@ public sealed class MetadataFormatTests
         Assert.Equal(Epoch, epoch);
         Assert.Equal(Value, entry);
         Assert.Equal(Epoch, MetadataMessages.ReadJustEpoch(Golden(Epoch5, MetadataMessages.JustEpoch(Epoch))));
+        Assert.Equal((Epoch, Guid.Empty), MetadataMessages.ReadPull(Golden(Epoch5, MetadataMessages.Pull(Epoch, Guid.Empty))));
+        var withPrevious = Golden(Epoch5 + new string('F', 32), MetadataMessages.Pull(Epoch, Guid.AllBitsSet));
+        Assert.Equal((Epoch, Guid.AllBitsSet), MetadataMessages.ReadPull(withPrevious));
     }
 
     [Fact]

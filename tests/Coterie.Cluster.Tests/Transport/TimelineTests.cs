@@ -36,6 +36,7 @@ public sealed class TimelineTests
     [InlineData("on Tuesday", "first rollback", TimelineConflict.PeerLacksSnapshot, TimelineConflict.PeerIsOnSnapshot)]
     [InlineData("on a later snapshot", "first rollback", TimelineConflict.PeerLacksSnapshot, TimelineConflict.PeerIsOnSnapshot)]
     [InlineData("first rollback", "Monday again", TimelineConflict.MissedRollbackByClock, TimelineConflict.PeerMissedRollback)]
+    [InlineData("Monday again", "second rollback", TimelineConflict.MissedRollbackByClock, TimelineConflict.PeerMissedRollback)]
     [InlineData("first rollback", "second rollback", TimelineConflict.MissedRollback, TimelineConflict.PeerMissedRollback)]
     public void Each_store_sees_its_side_of_a_conflict(string one, string other, TimelineConflict ofOne, TimelineConflict ofOther) =>
         Assert.Equal((ofOne, ofOther), (Stores[one].ConflictWith(Stores[other]), Stores[other].ConflictWith(Stores[one])));

@@ -8,7 +8,7 @@ public sealed class OldDiskFindingsTests
     [InlineData(null, "^Start the nodes that are down, and keep this store")]
     [InlineData(nameof(StoreHoldKind.Old), "^Start the nodes that are down, and keep this store")]
     [InlineData(nameof(StoreHoldKind.OldAndReplaceable), "^To give up the writes that only it has, .* move its `store` away")]
-    [InlineData(nameof(StoreHoldKind.Abandoned), "^If the rollback was intended, .* by mistake, keep that store")]
+    [InlineData(nameof(StoreHoldKind.Abandoned), "^If the rollback was intended, .* same snapshot.* a mistake, .*keep that store")]
     [InlineData(nameof(StoreHoldKind.Disputed), "^Move no store away until")]
     public void A_store_is_to_be_moved_away_only_if_the_others_are_better(string? kind, string advice)
     {

@@ -197,10 +197,11 @@ public sealed class RollbackTests
     });
 
     [Fact]
-    public void A_rollback_under_clocks_that_are_behind_is_not_stopped_by_an_earlier_one() => Run(Usual, Leaderless, static script =>
+    public void A_rollback_under_clocks_that_are_behind_is_not_stopped_by_earlier_ones() => Run(Usual, Leaderless, static script =>
     {
         var (nodes, snapshot) = (script.Cluster.Nodes, Snapshot(script));
         RollBack(script, snapshot, nodes);
+        RollBack(script, Snapshot(script), nodes);
         Do(script, Undone.Truncate);
         StopAll(script);
         nodes.ToList().ForEach(static node => node.Machine.Clock.Offset -= TimeSpan.FromSeconds(20));
@@ -276,6 +277,42 @@ public sealed class RollbackTests
         nodes[2].Start();
         ExpectHeld(script, nodes[2], "metadata log");
         ExpectRows(script, [0], nodes[0], nodes[1]);
+    });
+
+    [Fact]
+    public void An_empty_node_between_two_logs_takes_only_one_of_them() => Run(Usual, Leaderless, static script =>
+    {
+        var (nodes, snapshot) = (script.Cluster.Nodes, Snapshot(script));
+        script.Must([.. Enumerable.Range(1, 4).Select(static table => $"CREATE TABLE d.undone{table} (k int PRIMARY KEY)")]);
+        RollBack(script, snapshot, [nodes[0], nodes[1]], isRecorded: false);
+        script.Must("CREATE TABLE d.u (k int PRIMARY KEY)");
+        script.CutOff(nodes[2]);
+        nodes[2].Start();
+        script.Await(() => nodes[2].IsServing);
+        script.Cluster.Simulation.Network.HealAll();
+        script.Wait(10);
+
+        nodes[1].MoveStoreAway();
+        script.Wait(10);
+        var tables = nodes.Select(static node => string.Join(' ', node.Node!.Metadata.Keyspaces["d"].Tables.Keys)).ToList();
+        Assert.Contains(tables[1], new[] { tables[0], tables[2] });
+    });
+
+    [Fact]
+    public void A_store_from_a_rollback_that_was_undone_and_declared_stops_nobody() => Run(Usual, Leaderless, static script =>
+    {
+        var (nodes, snapshot) = (script.Cluster.Nodes, Snapshot(script));
+        Insert(script, 1);
+        var givenUp = Snapshot(script);
+        RollBack(script, snapshot, nodes);
+        var copy = nodes[2].CopyDisk();
+        RollBack(script, givenUp, nodes, isRecorded: false);
+        nodes.ToList().ForEach(static node => node.SnapshotMark = Storage.Rocks.SnapshotMark.Declared);
+        script.RestartAll();
+        script.Wait(2);
+        GoBack(nodes[2], copy);
+        ExpectHeld(script, nodes[2], Abandoned);
+        ExpectRows(script, [0, 1], nodes[0], nodes[1]);
     });
 
     [Theory]

@@ -170,8 +170,8 @@ internal static class NodeFindings
     }
 
     private static string SetAside(StatusReport report) => report.StoresSetAside is [_, ..] stores
-        ? $"Earlier stores take space: {string.Join(", ", stores)}. Move them to another disk, "
-            + "or delete them if all other nodes are up and whole. Dropped tables are kept while they exist. "
+        ? $"Earlier stores take space: {string.Join(", ", stores)}. Move them to another disk. "
+            + "A `store.old-*` can also be deleted if all other nodes are up and whole. Dropped tables are kept while they exist. "
         : "";
 
     private static string FreeSpace(StatusReport report) => report is { FreeBytes: { } free, DiskBytes: { } size }

@@ -8,8 +8,9 @@ namespace Coterie.Host.Admin.Findings;
 /// </summary>
 internal static class OldDiskFindings
 {
-    public const string ForAbandoned = "If the rollback was intended, stop the node that missed it, move its `store` away, and start it. "
-        + "If the others were started on a snapshot by mistake, keep that store: it is the best copy.";
+    public const string ForAbandoned = "If the rollback was intended, start the node that missed it on the same snapshot. "
+        + "Only if it has none, move its `store` away, which gives up the rows that have no other copy. "
+        + "If the rollback was a mistake, or was undone, keep that store: it is the best copy.";
 
     public const string ForDispute = "Move no store away until you know which nodes have the data that you want. "
         + "Then stop the others, move their stores away, and start them. "

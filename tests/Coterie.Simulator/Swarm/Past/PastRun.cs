@@ -115,6 +115,10 @@ internal sealed class PastRun(SimulatedCluster cluster, FaultPlan faults, IReadO
         }
     }
 
+    /// <summary>The standing of a store with this record that has missed a rollback, given the time of the snapshot's own record.</summary>
+    private static Standing StandingAfter(Rollback record, long basis) =>
+        record.Time == 0 || record.Time == basis ? Standing.Abandoned : Standing.AbandonedBranch;
+
     private T Draw<T>(IReadOnlyList<T> items) => items[_random.Next(items.Count)];
 
     private bool HasRecorded(SimulatedNode node) =>
@@ -176,7 +180,7 @@ internal sealed class PastRun(SimulatedCluster cluster, FaultPlan faults, IReadO
             }
             else if (copy == odd && isDead)
             {
-                _rules.Set(copy.Node, deadRecord?.Time <= basis ? Standing.Abandoned : Standing.AbandonedBranch);
+                _rules.Set(copy.Node, StandingAfter(deadRecord.GetValueOrDefault(), basis));
             }
             else if (copy == odd && copy.Address.Equals(copy.Node.Peer) && copy.Node.LastMetadata.MemberAt(copy.Address) is not null)
             {
@@ -252,8 +256,7 @@ internal sealed class PastRun(SimulatedCluster cluster, FaultPlan faults, IReadO
         }
 
         var standing = isOfThisEra ? (copy.Taken < _startsKnownAfter ? Standing.Old : Standing.OldUnnoticed)
-            : copy.Record.Time <= Record.Previous ? Standing.Abandoned
-            : Standing.AbandonedBranch;
+            : StandingAfter(copy.Record, Record.Previous);
         node.Kill();
         if (!isOfThisEra)
         {

@@ -16,7 +16,7 @@ internal enum Standing
     /// <summary>It has missed the last rollback, which continues its own timeline.</summary>
     Abandoned,
 
-    /// <summary>It has recorded a rollback that a later one has undone. A node that already serves with it does not stop.</summary>
+    /// <summary>The last rollback does not directly follow its own. A node that already serves with it does not stop.</summary>
     AbandonedBranch,
 }
 
