@@ -66,7 +66,10 @@ public sealed partial class OldStoreWatch(StoreWatchParts parts) : BackgroundLoo
         }
     }
 
-    /// <summary>Waits until each witness has answered or failed to, and the store is not held. No metadata passes before that.</summary>
+    /// <summary>
+    /// Waits until the node can fetch metadata: each witness has answered or failed to, and the store is either in service or known to be
+    /// old. An old store needs the metadata to find out whether it is a duplicate of a running member.
+    /// </summary>
     public Task FirstRoundAsync(CancellationToken cancellationToken) => AwaitAsync(_firstRound, cancellationToken);
 
     /// <summary>
@@ -338,6 +341,10 @@ public sealed partial class OldStoreWatch(StoreWatchParts parts) : BackgroundLoo
         if (_hold is not null)
         {
             parts.Gate.Hold(mayPull: _verdict is not null);
+            if (_verdict is not null)
+            {
+                _firstRound.TrySetResult();
+            }
         }
         else if (_witnesses.IsInFirstRound)
         {
