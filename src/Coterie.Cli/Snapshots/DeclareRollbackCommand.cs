@@ -91,7 +91,7 @@ internal static class DeclareRollbackCommand
             return await Removal.RefuseAsync($"{Nothing}: {problem}", ExitCodes.Failure);
         }
 
-        Console.WriteLine("These nodes restart, and all feeds get a break. At format level 12 or later, every other store is then refused.");
+        Console.WriteLine("These nodes restart, and all feeds get a break. From format level 12, all other stores are then refused.");
         if (await Removal.ConfirmAsync(isConfirmed, "Declare the rollback?", Nothing) is { } exitCode)
         {
             return exitCode;
