@@ -148,9 +148,17 @@ public sealed partial class OldStoreWatch(StoreWatchParts parts) : BackgroundLoo
             Report();
         }
 
-        if (parts.Store.History.FoundOldBy is null)
+        while (parts.Store.History.FoundOldBy is null)
         {
-            await parts.Store.MarkOldAsync(_verdict.Witness);
+            try
+            {
+                await parts.Store.MarkOldAsync(_verdict.Witness);
+            }
+            catch (IOException)
+            {
+                // The disk is full. The store is held meanwhile, and an empty one would have no room either.
+                await Task.Delay(Pause, parts.Cluster.Time, Stopping);
+            }
         }
 
         await _verdict.RunAsync(Stopping);
