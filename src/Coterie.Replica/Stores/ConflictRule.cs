@@ -12,7 +12,7 @@ internal static class ConflictRule
     private const string OperatorChooses = "only an operator can tell which store to keep";
 
     /// <param name="conflicts">The peers on other timelines.</param>
-    /// <param name="testimony">What the witnesses have said; null if the node has started, or has not asked them all yet.</param>
+    /// <param name="testimony">A summary of the witnesses' answers; null before their first round ends, and after the start.</param>
     public static StoreHold? HoldOf(
         ClusterMetadata metadata, IReadOnlyList<(NodeId Peer, TimelineConflict Conflict)> conflicts, Testimony? testimony)
     {
@@ -21,7 +21,7 @@ internal static class ConflictRule
             return null;
         }
 
-        // A witness that serves and finds nothing wrong lets a healthy node restart beside a store that is held itself.
+        // A starting node is not held if a serving witness has no objection. Otherwise an old disk could block healthy restarts.
         var isExposed = testimony is { HasServingSupporter: false };
         if ((With(TimelineConflict.MissedRollback) ?? (isExposed ? With(TimelineConflict.MissedRollbackByClock) : null)) is { } ahead)
         {

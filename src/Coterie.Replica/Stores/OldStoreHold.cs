@@ -16,12 +16,11 @@ internal sealed class OldStoreHold(StoreWatchParts parts, NodeId witness, Action
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
     private volatile string? _obstacle;
-    private volatile bool _isReplaceable;
 
     public NodeId Witness => witness;
 
     public StoreHold Hold => new(
-        _isReplaceable ? StoreHoldKind.OldAndReplaceable : StoreHoldKind.Old,
+        _obstacle == TookWrites ? StoreHoldKind.OldAndReplaceable : StoreHoldKind.Old,
         $"its disk is an earlier copy, since {WitnessLabel} has seen a later state of it"
             + (_obstacle is { } obstacle ? $". It is not refilled, because {obstacle}" : ""));
 
@@ -35,7 +34,7 @@ internal sealed class OldStoreHold(StoreWatchParts parts, NodeId witness, Action
             // One round can fail just because a connection was reopened, so only an obstacle that lasts is reported.
             if (obstacle == before && obstacle != _obstacle)
             {
-                (_obstacle, _isReplaceable) = (obstacle, obstacle == TookWrites);
+                _obstacle = obstacle;
                 changed();
             }
 

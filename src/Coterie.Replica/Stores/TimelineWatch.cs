@@ -19,7 +19,7 @@ public sealed class TimelineWatch(StoreWatchParts parts) : BackgroundLoop
     }
 
     /// <summary>Whether so many voters lack the snapshot that the others cannot record a rollback to it.</summary>
-    internal static bool CannotBeRecorded(ClusterMetadata metadata, IEnumerable<(NodeId Peer, TimelineConflict Conflict)> conflicts)
+    private static bool CannotBeRecorded(ClusterMetadata metadata, IEnumerable<(NodeId Peer, TimelineConflict Conflict)> conflicts)
     {
         var outside = conflicts.Select(static one => one.Peer).ToHashSet();
         var inside = metadata.Voters.Count(voter => metadata.MemberAt(voter) is not { } member || !outside.Contains(member));

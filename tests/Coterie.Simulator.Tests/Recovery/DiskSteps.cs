@@ -36,7 +36,7 @@ internal static class DiskSteps
         script.Await(() => node.IsServing);
     }
 
-    /// <summary>Moves the node's store away, as an operator does who gives it up, and waits until all nodes are whole.</summary>
+    /// <summary>Restarts the node with an empty store, and waits until all nodes are whole.</summary>
     public static void GiveUpStore(Script script, SimulatedNode node)
     {
         node.MoveStoreAway();

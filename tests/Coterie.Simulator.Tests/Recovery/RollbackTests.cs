@@ -16,7 +16,7 @@ public sealed class RollbackTests
 
     private static readonly SimulatedClusterOptions Usual = new() { Configure = Hurried.Members };
 
-    /// <summary>What happens between the snapshot and the rollback.</summary>
+    /// <summary>The events between the snapshot and the rollback, which the rollback undoes.</summary>
     public enum Undone
     {
         Truncate,

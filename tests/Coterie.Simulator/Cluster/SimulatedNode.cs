@@ -225,7 +225,7 @@ public sealed class SimulatedNode
         StoresLost++;
     }
 
-    /// <summary>Restarts the node with an empty store, as an operator does who gives a store up. The files beside the store stay.</summary>
+    /// <summary>Restarts the node with an empty store, like an operator who moves it away. Other files in the directory stay.</summary>
     public void MoveStoreAway()
     {
         Kill();

@@ -42,7 +42,7 @@ public sealed class SwarmPlan
 
     public IEnumerable<FaultKind> Faults => _traits.OfType<FaultKind>();
 
-    /// <summary>What may happen to the cluster before the workloads start. Most plans have no past.</summary>
+    /// <summary>The events, such as rollbacks, that may occur before the workloads start. Most plans have none.</summary>
     public IReadOnlyList<PastEvent> Past => [.. _traits.OfType<PastEvent>()];
 
     public int Datacenters => Has(Layout.OneDatacenter) ? 1 : Has(Layout.TwoDatacenters) ? 2 : 3;

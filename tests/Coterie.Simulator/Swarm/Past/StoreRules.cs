@@ -4,7 +4,7 @@ using Coterie.Simulator.Kernel;
 
 namespace Coterie.Simulator.Swarm.Past;
 
-/// <summary>What the plan has done to a node's store. A healthy store, also one of the last rollback, has no standing.</summary>
+/// <summary>The kinds of outdated store that the plan can give a node. A healthy store has none of these.</summary>
 internal enum Standing
 {
     /// <summary>It is an earlier copy, and all other nodes durably remember a later start.</summary>
