@@ -12,10 +12,14 @@ public sealed class PaxosCoordinators
     public PaxosCoordinators(
         ClusterContext cluster, Random random, CoordinatorCounters counters, IReadCoordinator reads, IWriteCoordinator writes, WaitQueues queues)
     {
+        Tables = new TableIndex(cluster.Metadata, alsoDropped: true);
         Proposer = new PartitionProposer(cluster, random);
-        Serial = new PaxosReadCoordinator(Proposer, reads, cluster.Maps, new TableIndex(cluster.Metadata), cluster.Time);
+        Serial = new PaxosReadCoordinator(Proposer, reads, cluster.Maps, Tables, cluster.Time);
         Writes = new PaxosWriteCoordinator(cluster, Proposer, reads, writes, queues, counters);
     }
+
+    /// <summary>The tables whose pending proposals are finished. Dropped ones count, since they can be brought back.</summary>
+    internal TableIndex Tables { get; }
 
     internal PartitionProposer Proposer { get; }
 

@@ -59,6 +59,12 @@ internal sealed class PaxosReadCoordinator(
         for (var attempt = 0; timeout - time.GetElapsedTime(began) is var left && left > TimeSpan.Zero; attempt++)
         {
             var voters = find();
+            if (voters.Count == 0)
+            {
+                // The keyspace was dropped or brought back, or it has no copies here any more. Nobody would answer a round.
+                return false;
+            }
+
             // The first attempt only queries, without a ballot: a pending proposal is usually about to be committed by its proposer.
             var ballot = attempt == 0 ? Ballot.None : proposer.NextBallot();
             var (outcome, tally) = await proposer.PrepareAsync(voters, ballot, read, withRows: false, left);

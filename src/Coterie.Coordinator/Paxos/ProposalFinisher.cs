@@ -18,7 +18,7 @@ public sealed class ProposalFinisher(ClusterContext cluster, PaxosCoordinators p
     private const int Concurrency = 32;
 
     private readonly PaxosReadCoordinator _paxos = paxos.Serial;
-    private readonly TableIndex _tables = new TableIndex(cluster.Metadata);
+    private readonly TableIndex _tables = paxos.Tables;
 
     protected override async Task RunAsync()
     {

@@ -26,7 +26,7 @@ internal readonly record struct RowOrigin(OriginKind Kind, CreationTime Time, Ep
     /// <summary>A hint, or a part of a logged batch.</summary>
     public static RowOrigin Replay(CreationTime created) => new(OriginKind.Replay, created);
 
-    /// <summary>A Paxos proposal that is proposed again, and so may have been chosen.</summary>
+    /// <summary>A Paxos proposal that is proposed again, and so may have been chosen, or an empty one that displaces it.</summary>
     public static RowOrigin RepeatedProposal(Epoch placed) => new(OriginKind.RepeatedProposal, default, placed);
 
     /// <summary>A decided Paxos proposal, from a commit or from the state that a replica recalls after a loss.</summary>

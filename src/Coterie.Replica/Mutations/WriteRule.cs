@@ -38,13 +38,15 @@ internal static class WriteRule
     {
         // Some rows are for a client that still waits. The others may have been acknowledged long ago: a dropped table takes them, since
         // it can be brought back, and they are meant for this replica whatever the placement has become.
-        var isOfRunningRequest = origin.Kind is OriginKind.Write or OriginKind.RepeatedProposal or OriginKind.ReadRepair;
+        var isOfRunningRequest = origin.Kind is OriginKind.Write or OriginKind.ReadRepair;
         if (table == TableStatus.Gone || (isOfRunningRequest && table == TableStatus.Dropped))
         {
             return WriteVerdict.NoTable;
         }
 
-        if (!bounds.HoldsRange || (isOfRunningRequest && origin.Epoch < bounds.LeastPlaced))
+        // A repeated proposal counts towards a majority, so it needs the current placement too.
+        var needsPlacement = isOfRunningRequest || origin.Kind == OriginKind.RepeatedProposal;
+        if (!bounds.HoldsRange || (needsPlacement && origin.Epoch < bounds.LeastPlaced))
         {
             return WriteVerdict.Moved;
         }

@@ -52,7 +52,8 @@ internal sealed class AcceptStep(PaxosHandler owner, byte[] key, PartitionAccept
     protected override (PartitionOrders State, bool IsGranted) Transition(PartitionOrders state, StorageBatch batch)
     {
         var mutation = new MutationReader(accept.Proposal.Mutation.Span);
-        var verdict = Owner.Judge(mutation, accept.IsNew ? RowOrigin.Write(mutation.Created, placed) : RowOrigin.RepeatedProposal(placed));
+        var addsRows = accept.IsNew && !IsEmpty(accept.Proposal);
+        var verdict = Owner.Judge(mutation, addsRows ? RowOrigin.Write(mutation.Created, placed) : RowOrigin.RepeatedProposal(placed));
 
         // Refuse if the table or the placement changed since the request arrived: new replicas may already have collected the accepted
         // proposals. Also refuse a fast ballot while the range moves: without promises, the new replicas could not find the proposal.
@@ -61,7 +62,7 @@ internal sealed class AcceptStep(PaxosHandler owner, byte[] key, PartitionAccept
             return (state, false);
         }
 
-        if (verdict != WriteVerdict.Allowed && !IsEmpty(accept.Proposal))
+        if (verdict != WriteVerdict.Allowed)
         {
             Verdict = verdict;
             return (state, false);

@@ -181,9 +181,8 @@ public sealed class PaxosHandler : IRequestHandler
 
     private bool IsRefused(in Request request, StorageId table, Token token)
     {
-        // Apply a commit even if the table was just dropped: a client may have received an acknowledgement.
-        var isDecided = request.Verb is Verb.PartitionCommit or Verb.PartitionCommitAccepted;
-        var refusal = !(isDecided ? Parts.Tables.Keeps(table) : Parts.Tables.Contains(table)) ? ReplyStatus.Stale
+        // A dropped table takes part, so that its accepted proposals are finished. Its rows cannot be read, and it accepts no new proposal.
+        var refusal = !Parts.Tables.Keeps(table) ? ReplyStatus.Stale
             : Parts.Engine.Format < StorageAreas.PaxosSince ? ReplyStatus.Failed
             : Parts.Horizons.AnswersReads(table, token);
         if (refusal != ReplyStatus.Ok)

@@ -62,9 +62,9 @@ public sealed class PaxosRecovery(PaxosHandler handler, PaxosParts parts, Func<I
 
     private async Task<bool> TryRecallAsync(ReadOnlyMemory<byte> name)
     {
-        if (!parts.Tables.Contains(DataKey.TableOf(name.Span)))
+        if (!parts.Tables.Keeps(DataKey.TableOf(name.Span)))
         {
-            // The other node already knows a table that this node does not. Retry later.
+            // The two nodes do not yet agree on whether the table exists. Retry later.
             return false;
         }
 

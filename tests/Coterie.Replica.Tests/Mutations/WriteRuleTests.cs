@@ -22,7 +22,7 @@ public sealed class WriteRuleTests
     [Theory]
     //                       write      replay     backup readRep exchange new    repeated accepted other  recall
     [InlineData("usual:      yes        yes        yes    yes     yes      yes    yes      yes      yes    yes")]
-    [InlineData("dropped:    Stale      yes        Failed Stale   yes      Stale  Stale    yes      yes    yes")]
+    [InlineData("dropped:    Stale      yes        Failed Stale   yes      no     yes      yes      yes    yes")]
     [InlineData("discarded:  Stale      Stale      Stale  Stale   Stale    Stale  Stale    Stale    Stale  no")]
     [InlineData("given up:   Moved      Moved      Failed Moved   Failed   Moved  Moved    Moved    Moved  no")]
     [InlineData("uncleared:  Moved      Moved      Failed Moved   Failed   Failed Failed   Failed   Failed no")]
@@ -46,7 +46,7 @@ public sealed class WriteRuleTests
     [Theory]
     //                       write      replay     backup readRep exchange new    repeated accepted other  recall
     [InlineData("usual:      yes        yes        yes    yes     yes      yes    yes      yes      yes    yes")]
-    [InlineData("dropped:    Stale      yes        Failed Stale   yes      no     no       yes      yes    yes")]
+    [InlineData("dropped:    Stale      yes        Failed Stale   yes      no     yes      yes      yes    yes")]
     [InlineData("discarded:  Stale      Stale      Failed Stale   Failed   no     no       Stale    Stale  no")]
     [InlineData("given up:   Moved      Moved      Failed Moved   Failed   no     no       Moved    Moved  no")]
     [InlineData("placed:     Moved      yes        Failed Moved   yes      no     no       yes      yes    yes")]

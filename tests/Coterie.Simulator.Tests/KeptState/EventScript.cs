@@ -1,4 +1,5 @@
 using Coterie.Cluster.Transport;
+using Coterie.Model.Metadata.Drops;
 using Coterie.Simulator.Backups;
 using Coterie.Simulator.Cluster;
 using Coterie.Simulator.Mistakes;
@@ -14,13 +15,16 @@ namespace Coterie.Simulator.Tests.KeptState;
 /// <summary>
 /// Makes one <see cref="ClusterEvent"/> happen in a cluster with the keyspaces <c>k</c>, of three copies, and <c>single</c>, of one.
 /// </summary>
-internal sealed class EventScript(ClusterEvent happening)
+/// <param name="isWhileDropped">Whether the keyspaces with tables are dropped just before the event, and brought back after.</param>
+internal sealed class EventScript(ClusterEvent happening, bool isWhileDropped = false)
 {
     /// <summary>The index of a node that keeps its disk, unless all nodes go back.</summary>
     public const int Survivor = 0;
 
     /// <summary>The index of the node that loses its disk, goes back or goes away. A takeover empties the node before it too.</summary>
     public const int Subject = 2;
+
+    private static readonly string[] Keyspaces = ["k", "single"];
 
     private Script _script = null!;
 
@@ -63,6 +67,8 @@ internal sealed class EventScript(ClusterEvent happening)
     {
         var (subject, members) = (Cluster.Nodes[Subject], Cluster.Nodes.Count);
         afterCopy ??= static () => { };
+        List<string> dropped = [.. Keyspaces.Where(name => isWhileDropped && !Cluster.Newest.Keyspaces[name].Tables.IsEmpty)];
+        dropped.ForEach(name => _script.Must($"DROP KEYSPACE {name}"));
         switch (happening)
         {
             case ClusterEvent.LostStore:
@@ -107,6 +113,17 @@ internal sealed class EventScript(ClusterEvent happening)
 
         _script.Await(() => Cluster.Nodes.Count == members && Cluster.Nodes.All(node => node.IsWhole
             && node.Node is { RecoversVotes: false, Metadata: { Ring.IsMoving: false } known } && known.Nodes.Count == members));
+        dropped.ForEach(Undrop);
+    }
+
+    /// <summary>Brings back the dropped keyspace that had this name.</summary>
+    public void Undrop(string keyspace)
+    {
+        var node = Cluster.Nodes[Survivor];
+        var dropped = Cluster.Newest.Stored.Keys.Single(name => name.StartsWith($"{keyspace}@", StringComparison.Ordinal));
+        var change = new UndropKeyspace(dropped, keyspace);
+        Cluster.Simulation.Run(node.Machine.Process!, () => node.Node!.MetadataChanger!.ChangeAsync(change, default), Script.Limit);
+        Assert.True(Cluster.AwaitPaxos(Script.Limit));
     }
 
     private void AcceptOldDisk(SimulatedNode node, Action afterCopy)

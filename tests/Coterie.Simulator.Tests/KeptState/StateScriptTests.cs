@@ -28,9 +28,9 @@ public sealed class StateScriptTests
     /// <summary>The grace period is raised after the sweep. A replica can then not refuse the late writes by their age.</summary>
     [Theory]
     [MemberData(nameof(StateTable.ScriptedFor), State.Floors, MemberType = typeof(StateTable))]
-    public void A_late_write_does_not_bring_back_a_row_whose_tombstone_is_swept(ClusterEvent happening)
+    public void A_late_write_does_not_bring_back_a_row_whose_tombstone_is_swept(ClusterEvent happening, bool isWhileDropped)
     {
-        var events = new EventScript(happening) { Options = new() { Configure = Hurried.Repair } };
+        var events = new EventScript(happening, isWhileDropped) { Options = new() { Configure = Hurried.Repair } };
         events.Run(script =>
         {
             var late = new List<byte[]>();
@@ -75,9 +75,9 @@ public sealed class StateScriptTests
 
     [Theory]
     [MemberData(nameof(StateTable.ScriptedFor), State.Ceilings, MemberType = typeof(StateTable))]
-    public void A_later_write_wins_over_timestamps_that_are_far_ahead(ClusterEvent happening)
+    public void A_later_write_wins_over_timestamps_that_are_far_ahead(ClusterEvent happening, bool isWhileDropped)
     {
-        var events = new EventScript(happening);
+        var events = new EventScript(happening, isWhileDropped);
         events.Run(script =>
         {
             // A conditional write inherits its timestamp from a client's, and it then counts as assigned by a node.
@@ -99,9 +99,9 @@ public sealed class StateScriptTests
     /// <summary>The writes are acknowledged, but their commits get lost. So only their coordinator has them as rows.</summary>
     [Theory]
     [MemberData(nameof(StateTable.ScriptedFor), State.PaxosState, MemberType = typeof(StateTable))]
-    public void A_conditional_write_that_replicas_have_only_accepted_is_not_lost(ClusterEvent happening)
+    public void A_conditional_write_that_replicas_have_only_accepted_is_not_lost(ClusterEvent happening, bool isWhileDropped)
     {
-        var events = new EventScript(happening);
+        var events = new EventScript(happening, isWhileDropped);
         events.Run(script =>
         {
             script.Must("CREATE TABLE k.t (p bigint PRIMARY KEY, v bigint)");
@@ -119,9 +119,9 @@ public sealed class StateScriptTests
 
     [Theory]
     [MemberData(nameof(StateTable.ScriptedFor), State.MetadataVotes, MemberType = typeof(StateTable))]
-    public void All_members_vote_afterwards_and_agree_on_the_schema(ClusterEvent happening)
+    public void All_members_vote_afterwards_and_agree_on_the_schema(ClusterEvent happening, bool isWhileDropped)
     {
-        var events = new EventScript(happening);
+        var events = new EventScript(happening, isWhileDropped);
         events.Run(script =>
         {
             script.Must("CREATE TABLE k.earlier (p bigint PRIMARY KEY)");
@@ -155,9 +155,9 @@ public sealed class StateScriptTests
 
     [Theory]
     [MemberData(nameof(StateTable.ScriptedFor), State.CounterSums, MemberType = typeof(StateTable))]
-    public void Every_increment_counts_once(ClusterEvent happening)
+    public void Every_increment_counts_once(ClusterEvent happening, bool isWhileDropped)
     {
-        var events = new EventScript(happening);
+        var events = new EventScript(happening, isWhileDropped);
         events.Run(script =>
         {
             var expected = 0L;
@@ -186,9 +186,9 @@ public sealed class StateScriptTests
     /// <summary>No replica takes a write from another node until the event is over, so hints are the only copies.</summary>
     [Theory]
     [MemberData(nameof(StateTable.ScriptedFor), State.Hints, MemberType = typeof(StateTable))]
-    public void A_write_at_ANY_reaches_its_replica(ClusterEvent happening)
+    public void A_write_at_ANY_reaches_its_replica(ClusterEvent happening, bool isWhileDropped)
     {
-        var events = new EventScript(happening);
+        var events = new EventScript(happening, isWhileDropped);
         var holder = happening == ClusterEvent.AcceptedOldDisk ? Subject : Survivor;
         events.Run(script =>
         {
@@ -205,9 +205,9 @@ public sealed class StateScriptTests
     /// <summary>Without hints, the batch stays in the batch log until the event is over.</summary>
     [Theory]
     [MemberData(nameof(StateTable.ScriptedFor), State.Batches, MemberType = typeof(StateTable))]
-    public void A_logged_batch_is_applied_in_full(ClusterEvent happening)
+    public void A_logged_batch_is_applied_in_full(ClusterEvent happening, bool isWhileDropped)
     {
-        var events = new EventScript(happening) { Options = new() { HintWindow = TimeSpan.Zero } };
+        var events = new EventScript(happening, isWhileDropped) { Options = new() { HintWindow = TimeSpan.Zero } };
         var coordinator = happening == ClusterEvent.Takeover ? Survivor : Subject;
         events.Run(script =>
         {
@@ -226,10 +226,10 @@ public sealed class StateScriptTests
     /// <summary>The sequencers' reads fail until the event is over, so that the rows stay pending.</summary>
     [Theory]
     [MemberData(nameof(StateTable.ScriptedFor), State.PendingFeedRows, MemberType = typeof(StateTable))]
-    public void A_write_gets_its_record_unless_the_feed_begins_again(ClusterEvent happening)
+    public void A_write_gets_its_record_unless_the_feed_begins_again(ClusterEvent happening, bool isWhileDropped)
     {
         var isStalled = false;
-        var events = new EventScript(happening)
+        var events = new EventScript(happening, isWhileDropped)
         {
             Options = new() { FeedCoordinators = (node, own) => new StalledReads(() => isStalled, node, own).All },
         };

@@ -187,7 +187,20 @@ public static class StateTable
         [(State.PendingFeedRows, Takeover)] = Scripted("The survivors have them as rows."),
     };
 
-    /// <summary>The events through which <see cref="StateScriptTests"/> takes this state.</summary>
-    public static TheoryData<ClusterEvent> ScriptedFor(State state) =>
-        [.. Cells.Where(cell => cell.Key.State == state && cell.Value.IsScripted).Select(static cell => cell.Key.Event)];
+    /// <summary>The events through which <see cref="StateScriptTests"/> takes this state, and whether its table is dropped.</summary>
+    /// <remarks>Dropped tables are tried in the long tier, except in events that go back to a copy: scripts write after the copy.</remarks>
+    public static TheoryData<ClusterEvent, bool> ScriptedFor(State state)
+    {
+        var cases = new TheoryData<ClusterEvent, bool>();
+        foreach (var (_, happening) in Cells.Keys.Where(key => key.State == state && Cells[key].IsScripted))
+        {
+            cases.Add(happening, false);
+            if (Tier.IsLong && happening is not (AcceptedOldDisk or Restore or Rollback))
+            {
+                cases.Add(happening, true);
+            }
+        }
+
+        return cases;
+    }
 }
