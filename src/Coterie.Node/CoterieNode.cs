@@ -78,7 +78,7 @@ public sealed class CoterieNode : IAsyncDisposable
     {
         HasStarted = _hasStarted,
         IsStopping = _isStopping,
-        StoreHold = OldStore,
+        StoreHold = StoreHold?.Reason,
         Obstacle = _cluster?.JoinObstacle ?? _rollback?.Obstacle,
         IsDeparting = _cluster is { Context.Gate.IsClosed: true },
         Sickness = Liveness?.Health.RefusalCause,
@@ -89,9 +89,6 @@ public sealed class CoterieNode : IAsyncDisposable
 
     /// <inheritdoc cref="OldStoreWatch.Hold"/>
     public StoreHold? StoreHold => _cluster?.StoreWatch.Hold;
-
-    /// <summary>The reason of <see cref="StoreHold"/>.</summary>
-    public string? OldStore => StoreHold?.Reason;
 
     /// <inheritdoc cref="OldStoreWatch.Accusers"/>
     public IReadOnlyList<NodeId> Accusers => _cluster?.StoreWatch.Accusers ?? [];

@@ -55,6 +55,10 @@ public sealed class OldDiskTests : IDisposable
         await using var held = nodes[1].Start();
         await held.LineAsync("one of only two copies");
 
+        var half = await CoterieCommand.RunAsync(
+            "declare-rollback", nodes[1].Cql.ToString(), "--yes", "--contact", nodes[0].Admin.ToString());
+        Assert.Contains("1 of 2 nodes cannot record a rollback", half.Error, StringComparison.Ordinal);
+
         var declared = await CoterieCommand.RunAsync("declare-rollback", "--yes", "--contact", nodes[0].Admin.ToString());
         Assert.Contains("The rollback is declared", declared.Output, StringComparison.Ordinal);
         await held.LineAsync("The cluster has recorded its rollback");

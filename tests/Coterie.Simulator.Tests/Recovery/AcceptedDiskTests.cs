@@ -174,7 +174,7 @@ public sealed class AcceptedDiskTests
         old.Crash(silent: false);
         old.RestoreDisk(held);
         old.Start();
-        script.Await(() => old.Node?.OldStore is not null);
+        script.Await(() => old.Node?.StoreHold is not null);
         Accept(script, old);
         nodes[0].Start();
         nodes[1].Start();
@@ -193,7 +193,7 @@ public sealed class AcceptedDiskTests
         nodes.ToList().ForEach(static node => node.Crash(silent: false));
         old.RestoreDisk(held);
         old.Start();
-        script.Await(() => old.Node?.OldStore is not null);
+        script.Await(() => old.Node?.StoreHold is not null);
         Accept(script, old);
         script.TakeOver(via: 2, 0, 1);
 
@@ -212,7 +212,7 @@ public sealed class AcceptedDiskTests
         var latest = node.CopyDisk();
         node.RestoreDisk(early);
         node.Start();
-        script.Await(() => node.Node?.OldStore is not null);
+        script.Await(() => node.Node?.StoreHold is not null);
         script.Wait(1);
         node.Crash(silent: false);
         var held = node.CopyDisk();
@@ -249,8 +249,7 @@ public sealed class AcceptedDiskTests
         node.Crash(silent: false);
         node.RestoreDisk(copy);
         node.Start();
-        script.Await(() => node.Node?.OldStore is not null);
-        script.Wait(1);
+        DiskSteps.AwaitVerdict(script, node);
     }
 
     internal static void Accept(Script script, SimulatedNode node)

@@ -1,3 +1,4 @@
+using Coterie.Replica.Stores;
 using Coterie.Simulator.Client;
 using Coterie.Simulator.Cluster;
 using Coterie.Simulator.Tests.Runs;
@@ -45,13 +46,20 @@ internal static class DiskSteps
 
     public static void AwaitWhole(Script script) => script.Await(() => script.Cluster.Nodes.All(static node => node.IsWhole));
 
+    /// <summary>Waits until the node has stored that its disk is old. Until its witnesses have reconnected, it is only disputed.</summary>
+    public static void AwaitVerdict(Script script, SimulatedNode node)
+    {
+        script.Await(() => node.Node?.StoreHold?.Kind is StoreHoldKind.Old or StoreHoldKind.OldAndReplaceable);
+        script.Wait(1);
+    }
+
     public static void ExpectHeld(Script script, SimulatedNode node, string reason)
     {
-        script.Await(() => node.Node?.OldStore is not null);
+        script.Await(() => node.Node?.StoreHold is not null);
         script.Wait(10);
         Assert.Empty(node.StoresSetAside);
         Assert.False(node.IsServing);
-        Assert.Contains(reason, node.Node!.OldStore, StringComparison.Ordinal);
+        Assert.Contains(reason, node.Node!.StoreHold?.Reason, StringComparison.Ordinal);
     }
 
     public static void ExpectRefilled(Script script, SimulatedNode node)

@@ -58,8 +58,7 @@ public sealed class LostMajorityTests
         script.Insert(Initial, 2 * Initial, via: 1);
         script.Wait(1);
         node.StartWith(script.Empty(1, 2)[0]);
-        script.Await(() => node.Node?.OldStore is not null);
-        script.Wait(5);
+        DiskSteps.AwaitVerdict(script, node);
 
         node.Crash(silent: false);
         node.AcceptsOldDisk = true;

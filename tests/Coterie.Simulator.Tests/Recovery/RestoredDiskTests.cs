@@ -251,6 +251,24 @@ public sealed class RestoredDiskTests
     });
 
     [Fact]
+    public void An_old_store_on_a_full_disk_is_held_until_the_verdict_can_be_stored() => Run(Usual, Leaderless, static script =>
+    {
+        var node = script.Cluster.Nodes[2];
+        var copy = node.CopyDisk();
+        script.Wait(5);
+        Restart(script, node);
+        script.CutOff(node);
+        GoBack(node, copy);
+        script.Await(() => node.IsServing);
+        node.Disk.NoSpace = true;
+        script.Cluster.Simulation.Network.HealAll();
+        ExpectHeld(script, node, "earlier copy");
+
+        node.Disk.NoSpace = false;
+        ExpectRefilled(script, node);
+    });
+
+    [Fact]
     public void A_store_stays_old_after_its_witness_has_restarted() => Run(Usual, Leaderless, static script =>
     {
         var (away, old) = (script.Cluster.Nodes[1], script.Cluster.Nodes[2]);

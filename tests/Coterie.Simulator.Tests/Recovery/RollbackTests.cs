@@ -1,4 +1,5 @@
 using System.Net;
+using Coterie.Model.Formats;
 using Coterie.Simulator.Client;
 using Coterie.Simulator.Cluster;
 using Coterie.Simulator.Runs;
@@ -14,6 +15,7 @@ public sealed class RollbackTests
     private const string Abandoned = "missed a rollback";
     private const string Disputed = "only an operator can tell";
 
+    private static readonly FormatLevel Previous = FormatLevel.Newest.LeastWritten;
     private static readonly SimulatedClusterOptions Usual = new() { Configure = Hurried.Members };
 
     /// <summary>The events between the snapshot and the rollback, which the rollback undoes.</summary>
@@ -182,6 +184,52 @@ public sealed class RollbackTests
             AwaitWhole(script);
             script.RestartAll();
             ExpectRows(script, [0], [.. nodes]);
+        });
+
+    /// <summary>A node that was admitted before the record would seem to have missed the rollback.</summary>
+    [Fact]
+    public void A_new_node_is_admitted_only_after_the_rollback_is_recorded() => Run(Usual, Leaderless, static script =>
+    {
+        var (nodes, snapshot) = (script.Cluster.Nodes.ToList(), Snapshot(script));
+        StopAll(script);
+        StartOn(script, snapshot, [nodes[0]]);
+        var added = script.Cluster.Join();
+        script.Wait(10);
+        Assert.Contains("rollback", added.Node!.Status.Description, StringComparison.Ordinal);
+
+        StartOn(script, snapshot, [nodes[1], nodes[2]]);
+        AwaitWhole(script);
+        ExpectRows(script, [0], [.. script.Cluster.Nodes]);
+    });
+
+    /// <summary>The earlier version stops when it meets a later format level. That is released behaviour, and costs no data.</summary>
+    [Fact]
+    public void After_the_rollback_of_an_upgrade_the_earlier_version_takes_nothing_from_a_later_disk() =>
+        Run(Usual with { Program = Previous }, Leaderless, static script =>
+        {
+            var nodes = script.Cluster.Nodes;
+            var copy = UpgradeAndRollBack(script);
+            nodes[2].Program = FormatLevel.Newest;
+            GoBack(nodes[2], copy);
+            script.Await(() => nodes[0].Refused is not null && nodes[1].Refused is not null);
+
+            nodes[2].Program = Previous;
+            nodes[2].MoveStoreAway();
+            script.RestartAll();
+            AwaitWhole(script);
+            ExpectRows(script, [0, 1], [.. nodes]);
+        });
+
+    [Fact]
+    public void After_a_second_upgrade_a_disk_from_the_first_neither_changes_nor_stops_its_peers() =>
+        Run(Usual with { Program = Previous }, Leaderless, static script =>
+        {
+            var nodes = script.Cluster.Nodes;
+            var copy = UpgradeAndRollBack(script);
+            Upgrade(script);
+            GoBack(nodes[2], copy);
+            ExpectHeld(script, nodes[2], "operator");
+            ExpectRows(script, [0, 1], nodes[0], nodes[1]);
         });
 
     [Fact]
@@ -365,7 +413,7 @@ public sealed class RollbackTests
         Restart(script, node);
         away.Start();
         script.Wait(10);
-        Assert.Null(node.Node!.OldStore);
+        Assert.Null(node.Node!.StoreHold);
     });
 
     [Fact]
@@ -413,6 +461,31 @@ public sealed class RollbackTests
         }
     }
 
+    private static void Upgrade(Script script)
+    {
+        foreach (var node in script.Cluster.Nodes)
+        {
+            node.Program = FormatLevel.Newest;
+            Restart(script, node);
+        }
+
+        Assert.True(script.Cluster.Simulation.RunUntil(
+            () => script.Cluster.Nodes.All(static node => node.Node!.Metadata.FormatLevel > Previous), TimeSpan.FromMinutes(15)));
+    }
+
+    /// <summary>Undoes an upgrade and a TRUNCATE, and adds the key 1. Returns the last node's disk from the undone time.</summary>
+    private static DiskCopy UpgradeAndRollBack(Script script)
+    {
+        var (nodes, snapshot) = (script.Cluster.Nodes, Snapshot(script));
+        Upgrade(script);
+        Do(script, Undone.Truncate);
+        var copy = nodes[2].CopyDisk();
+        nodes.ToList().ForEach(static node => node.Program = Previous);
+        RollBack(script, snapshot, nodes);
+        Insert(script, 1);
+        return copy;
+    }
+
     private static void StopAll(Script script) => script.Cluster.Nodes.ToList().ForEach(static node => node.Kill());
 
     /// <summary>Stops all nodes, and starts the given ones on the snapshot.</summary>
@@ -446,7 +519,7 @@ public sealed class RollbackTests
     /// <summary>Checks that each of the nodes serves these keys at QUORUM, and has set no store aside by mistake.</summary>
     private static void ExpectRows(Script script, long[] keys, params SimulatedNode[] nodes) => Assert.All(nodes, node =>
     {
-        Assert.Null(node.Node?.OldStore);
+        Assert.Null(node.Node?.StoreHold);
         Assert.Equal(keys, script.Longs("SELECT k FROM d.t", Quorum, node.Number - 1).Order());
     });
 }

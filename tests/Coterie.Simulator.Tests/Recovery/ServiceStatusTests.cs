@@ -59,7 +59,7 @@ public sealed class ServiceStatusTests
         script.Must(new CqlRequest("SELECT p FROM k.t", One), node: 2);
 
         witness.Start();
-        script.Await(() => old.Node!.OldStore is not null);
+        script.Await(() => old.Node!.StoreHold is not null);
         foreach (var statement in new[] { "SELECT p FROM k.t", "INSERT INTO k.t (p) VALUES (1)", "DROP TABLE k.t" })
         {
             var answer = script.AskOnce(statement, 2, One).Text;

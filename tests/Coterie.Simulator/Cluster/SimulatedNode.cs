@@ -407,7 +407,7 @@ public sealed class SimulatedNode
     {
         if (!_hasHadOtherDisk)
         {
-            _simulation.Fail($"n{Number} took its store for an old one, but its disk never went back: {Node!.OldStore}");
+            _simulation.Fail($"n{Number} took its store for an old one, but its disk never went back: {Node!.StoreHold?.Reason}");
         }
 
         _probes.Hit("old store set aside");

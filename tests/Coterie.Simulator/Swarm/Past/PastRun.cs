@@ -301,7 +301,7 @@ internal sealed class PastRun(SimulatedCluster cluster, FaultPlan faults, IReadO
     private void Accept(SimulatedNode node)
     {
         var isOld = _rules.StandingOf(node) is Standing.Old or Standing.OldUnnoticed;
-        if (isOld && node.Node!.StoreHold!.Kind != StoreHoldKind.OldAndReplaceable && !node.Node.OldStore!.Contains("is not refilled"))
+        if (isOld && node.Node!.StoreHold is { Kind: not StoreHoldKind.OldAndReplaceable } hold && !hold.Reason.Contains("is not refilled"))
         {
             return;
         }
