@@ -245,7 +245,7 @@ public sealed class SimulatedCluster
     /// <exception cref="SimulationViolationException">Some node is not serving clients within the limit.</exception>
     public void AwaitServing(TimeSpan limit)
     {
-        if (!Simulation.RunUntil(() => _givenUp.Count == 0 && _nodes.TrueForAll(IsAtRest), limit))
+        if (!Simulation.RunUntil(() => _givenUp.Count == 0 && _nodes.TrueForAll(static node => node.IsAtRest), limit))
         {
             var missing = string.Join(", ", _nodes.Where(static node => !node.IsServing).Select(static node => node.Machine.Name));
             throw new SimulationViolationException($"{missing} did not serve clients within {limit} (seed {Simulation.Seed}).\n{DescribeRing()}\n{Log.Tail(60)}");
@@ -257,12 +257,6 @@ public sealed class SimulatedCluster
             Simulation.RunFor(TimeSpan.FromSeconds(2));
         }
     }
-
-    /// <summary>A node that has left goes on running for some seconds, so it must also still be a member.</summary>
-    private static bool IsAtRest(SimulatedNode node) =>
-        node is { IsServing: true, Node.Metadata: { Ring: { IsMoving: false, Leaving.IsEmpty: true, Racks.IsEmpty: true } ring, Stored: { } keyspaces } }
-        && node.Node.Metadata.Nodes.ContainsKey(node.Node.Id)
-        && keyspaces.Values.All(static keyspace => keyspace.PendingReplication is null) && ring.Leaders?.Groups.Values.Any(static roster => roster.IsMoving) != true;
 
     private void ComeBack(SimulatedNode gone)
     {

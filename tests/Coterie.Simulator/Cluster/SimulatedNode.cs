@@ -41,6 +41,7 @@ public sealed class SimulatedNode
     private NodeId? _formerMember;
     private bool _hasForeignDisk;
     private bool _hasHadOtherDisk;
+    private (ClusterMetadata? Metadata, bool IsAtRest) _rest;
     private ClusterMetadata _lastMetadata = ClusterMetadata.Empty;
 
     // The configured initial nodes. Null means all nodes at their original addresses.
@@ -151,6 +152,26 @@ public sealed class SimulatedNode
             Machine.Process?.Inspect(() => isWhole = Node is { IsServing: true, HasRecoveredVotes: true, Deletes.Index.Incomplete: 0 } node
                 && node.Groups.All(static member => member is { IsPassive: false, IsClosed: false }));
             return isWhole;
+        }
+    }
+
+    /// <summary>Whether the node serves, is still a member, and knows of no move that is under way.</summary>
+    /// <remarks>Runs ask this after every step, so the answer is kept until the metadata changes.</remarks>
+    public bool IsAtRest
+    {
+        get
+        {
+            if (Node is not { IsServing: true, Metadata: var metadata } node)
+            {
+                return false;
+            }
+
+            if (!ReferenceEquals(_rest.Metadata, metadata))
+            {
+                _rest = (metadata, metadata.Nodes.ContainsKey(node.Id) && HasNoMove(metadata));
+            }
+
+            return _rest.IsAtRest;
         }
     }
 
@@ -278,6 +299,11 @@ public sealed class SimulatedNode
             NodeProbes.Collect(node, _probes);
         }
     }
+
+    private static bool HasNoMove(ClusterMetadata metadata) =>
+        metadata.Ring is { IsMoving: false, Leaving.IsEmpty: true, Racks.IsEmpty: true }
+        && metadata.Stored.Values.All(static keyspace => keyspace.PendingReplication is null)
+        && metadata.Ring.Leaders?.Groups.Values.Any(static roster => roster.IsMoving) != true;
 
     // The second byte holds the high bits of the number, because clients use the third byte (10.0.x.y).
     private static IPAddress AddressOf(int number) => new([10, (byte)(number >> 8), 0, (byte)number]);
