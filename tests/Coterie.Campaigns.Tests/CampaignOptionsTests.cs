@@ -1,4 +1,6 @@
+using Coterie.Simulator.Faults;
 using Coterie.Simulator.Runs;
+using Coterie.Simulator.Swarm;
 
 namespace Coterie.Campaigns.Tests;
 
@@ -25,6 +27,16 @@ public sealed class CampaignOptionsTests
         Assert.Equal([RunCatalog.Canary], CampaignOptions.Parse(["--workload", RunCatalog.Canary], out _)!.Workloads);
     }
 
+    [Fact]
+    public void The_command_of_a_shrunk_failure_gives_its_reduction()
+    {
+        var command = FoundFailure.Command(RunCatalog.Swarm, 7, new([Feature.Carts, FaultKind.Kill], Halvings: 2)).Split(' ');
+        var options = CampaignOptions.Parse(command[1..], out _)!;
+        Assert.Equal([Feature.Carts, FaultKind.Kill], options.Reduction.Without.AsEnumerable());
+        Assert.Equal((7UL, 2), (options.FirstSeed, options.Reduction.Halvings));
+        Assert.Null(CampaignOptions.Parse(["--workload", "rows", "--halve", "1"], out _));
+    }
+
     [Theory]
     [InlineData("--seeds", "9-3")]
     [InlineData("--seeds", "0")]
@@ -34,6 +46,8 @@ public sealed class CampaignOptionsTests
     [InlineData("--workload", "")]
     [InlineData("--with", "Dreams")]
     [InlineData("--with", "CutDatacenter,OneDatacenter")]
+    [InlineData("--without", "OneCopy")]
+    [InlineData("--halve", "9")]
     [InlineData("--hours", "-1")]
     [InlineData("--parallel", "0")]
     [InlineData("--crash-images", "-5")]

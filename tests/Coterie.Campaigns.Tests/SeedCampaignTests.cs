@@ -7,8 +7,12 @@ namespace Coterie.Campaigns.Tests;
 /// <summary>Tests the campaign command end to end: its output, and that it can report a failure.</summary>
 /// <remarks>The attribute also keeps them out of <c>dotnet test</c>, whose use of the thread pool makes simulations repeat.</remarks>
 [Integration]
-public sealed class SeedCampaignTests
+public sealed class SeedCampaignTests : IDisposable
 {
+    private readonly DirectoryInfo _record = Directory.CreateTempSubdirectory();
+
+    public void Dispose() => _record.Delete(recursive: true);
+
     [Fact]
     [Quick]
     public void A_campaign_summarizes_its_runs()
@@ -64,8 +68,37 @@ public sealed class SeedCampaignTests
         var seed = summary.GetProperty("failures").EnumerateArray().First().GetProperty("again").GetString()!.Split(' ')[^1];
         var (output, progress) = (new StringWriter(), new StringWriter());
         var options = CampaignOptions.Parse(["--workload", RunCatalog.Canary, "--seeds", seed], out _)!;
-        Assert.Equal(1, new SeedCampaign(options, output, progress).Run());
+        Assert.Equal(1, new SeedCampaign(options, output, progress).Run(TestContext.Current.CancellationToken));
         Assert.Contains($"canary, seed {seed}. To run it again: ./coterie-sim --workload canary --seeds {seed}", output.ToString(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_campaign_goes_on_with_the_seeds_that_have_not_passed_on_its_build()
+    {
+        Assert.Equal((1, 0, 1), Counts("one", "2"));
+        Assert.Equal((1, 1, 2), Counts("one", "2-3"));
+        Assert.Equal((2, 0, 2), Counts("two", "2-3"));
+        Assert.Equal((2, 0, 2), Counts("one", "2-3", "--again"));
+
+        (int Ran, int Skipped, int Recorded) Counts(string build, string seeds, params string[] more)
+        {
+            string[] recorded = ["--record", _record.FullName, "--build", build];
+            var (_, summary) = Run(["--workload", "schema", "--seeds", seeds, "--json", .. recorded, .. more]);
+            var runsOfEach = seeds.Contains('-', StringComparison.Ordinal) ? 1 : 2;
+            return (
+                summary.GetProperty("runs").GetInt32() / runsOfEach,
+                summary.GetProperty("passed_earlier").GetInt32(),
+                summary.GetProperty("recorded").GetProperty("passed").GetProperty("schema").GetInt32());
+        }
+    }
+
+    [Fact]
+    public void A_campaign_of_fresh_seeds_ends_with_a_summary_when_it_is_stopped()
+    {
+        var output = new StringWriter();
+        var options = CampaignOptions.Parse(["--workload", RunCatalog.Swarm, "--seeds", "fresh"], out _)!;
+        Assert.Equal(0, new SeedCampaign(options, output, TextWriter.Null).Run(new CancellationToken(canceled: true)));
+        Assert.Contains("failures             0", output.ToString(), StringComparison.Ordinal);
     }
 
     /// <summary>The frames of a logged exception depend on which methods the JIT has inlined so far, not on the seed.</summary>
@@ -76,7 +109,7 @@ public sealed class SeedCampaignTests
         var (output, progress) = (new StringWriter(), new StringWriter());
         var options = CampaignOptions.Parse(arguments, out var problem);
         Assert.Equal("", problem);
-        var status = new SeedCampaign(options!, output, progress).Run();
+        var status = new SeedCampaign(options!, output, progress).Run(TestContext.Current.CancellationToken);
         return (status, JsonDocument.Parse(output.ToString()).RootElement);
     }
 }

@@ -1,4 +1,6 @@
 using System.Globalization;
+using System.Runtime.InteropServices;
+using System.Text.Json;
 using Coterie.Campaigns;
 using Coterie.Campaigns.CrashImages;
 
@@ -18,6 +20,28 @@ if (options is null)
     return problem == CampaignOptions.Usage ? 0 : 2;
 }
 
-return options.CrashImages > 0
-    ? await new CrashCampaign(options, Console.Out, Console.Error).RunAsync()
-    : new SeedCampaign(options, Console.Out, Console.Error).Run();
+if (options.CrashImages > 0)
+{
+    return await new CrashCampaign(options, Console.Out, Console.Error).RunAsync();
+}
+
+if (options.IsTally)
+{
+    var builds = options.Record is null ? [] : new SeedRecord(options.Record).Tally();
+    Console.WriteLine(
+        options.IsJson ? JsonSerializer.Serialize(builds, CampaignSummary.Json)
+        : builds.Count == 0 ? "No seeds are recorded."
+        : string.Join('\n', builds));
+    return 0;
+}
+
+using var stopping = new CancellationTokenSource();
+using var interrupted = PosixSignalRegistration.Create(PosixSignal.SIGINT, Stop);
+using var terminated = PosixSignalRegistration.Create(PosixSignal.SIGTERM, Stop);
+return new SeedCampaign(options, Console.Out, Console.Error).Run(stopping.Token);
+
+void Stop(PosixSignalContext signal)
+{
+    signal.Cancel = true;
+    stopping.Cancel();
+}

@@ -1,171 +1,161 @@
 using System.Globalization;
-using System.Text.Json;
 using Coterie.Simulator.Kernel;
 using Coterie.Simulator.Runs;
 using Coterie.Simulator.Swarm;
 
 namespace Coterie.Campaigns;
 
-/// <summary>Runs all seeds of all workloads, even after failures, and prints totals and the command that repeats each failure.</summary>
+/// <summary>
+/// Runs all seeds of all workloads, even after failures, and prints totals and the command that repeats each failure. It records each
+/// outcome at once, so it can be stopped at any moment, and the same command then goes on with the remaining seeds.
+/// </summary>
 internal sealed class SeedCampaign(CampaignOptions options, TextWriter output, TextWriter progress)
 {
-    private const int FailuresShown = 20;
-    private const string FaultPrefix = "fault: ";
-
     private static readonly TimeSpan ProgressEvery = TimeSpan.FromSeconds(10);
-    private static readonly JsonSerializerOptions Json = new() { PropertyNamingPolicy = JsonNamingPolicy.SnakeCaseLower, WriteIndented = true };
 
     private readonly Campaign _campaign = new();
     private readonly Lock _gate = new();
     private readonly List<FoundFailure> _failures = [];
-    private long _next = -1;
+
+    /// <summary>A reduced run is not the one that its seed stands for, so it is not recorded.</summary>
+    private readonly SeedRecord? _record = options is { Record: { } directory, Reduction.IsNone: true } ? new(directory) : null;
+
+    private int _skipped;
     private TimeSpan _reported;
 
-    private long SeedsEach => (long)(options.LastSeed - options.FirstSeed) + 1;
+    /// <summary>Whether one seed was asked for. It then runs twice, whatever the record says.</summary>
+    private bool IsRepetition => !options.HasFreshSeeds && options.FirstSeed == options.LastSeed;
 
+    /// <param name="stopping">Ends the campaign at once, with a summary. The seeds that are running then do not count.</param>
     /// <returns>The exit status.</returns>
-    public int Run()
+    public int Run(CancellationToken stopping = default)
     {
-        var threads = Enumerable.Range(0, options.Parallel).Select(_ => new Thread(RunSeeds)).ToList();
+        using var turns = Turns().GetEnumerator();
+        var threads = Enumerable.Range(0, options.Parallel).Select(_ => new Thread(RunTurns) { IsBackground = true }).ToList();
         threads.ForEach(static thread => thread.Start());
-        while (!threads.TrueForAll(static thread => thread.Join(ProgressEvery / 10)))
+        while (!stopping.IsCancellationRequested && !threads.TrueForAll(static thread => thread.Join(ProgressEvery / 50)))
         {
             Report();
         }
 
-        var summary = Summary();
-        output.WriteLine(options.IsJson ? JsonSerializer.Serialize(summary, Json) : Text(summary));
-        return _failures.Count == 0 ? 0 : 1;
+        lock (_gate)
+        {
+            var tally = _record?.Tally().Find(one => one.Build == options.Build);
+            var summary = CampaignSummary.Of(options.Workloads, _campaign, _failures) with { PassedEarlier = _skipped, Recorded = tally };
+            output.WriteLine(options.IsJson ? summary.ToJson() : summary.ToText(_campaign.Pairs));
+            return _failures.Count == 0 ? 0 : 1;
+        }
+
+        void RunTurns()
+        {
+            while (!stopping.IsCancellationRequested && Take() is var (workload, seed))
+            {
+                RunSeed(workload, seed);
+            }
+        }
+
+        (string, ulong)? Take()
+        {
+            lock (turns)
+            {
+                return turns.MoveNext() ? turns.Current : null;
+            }
+        }
     }
 
-    private void RunSeeds()
+    /// <summary>Lists all workloads for one seed before the next seed, so that a campaign that stops early has covered them all.</summary>
+    private IEnumerable<(string Workload, ulong Seed)> Turns()
     {
-        while (Interlocked.Increment(ref _next) is var turn && turn < SeedsEach * options.Workloads.Count
-            && (options.TimeLimit is not { } limit || _campaign.Real < limit))
+        // Fresh seeds begin at the time, so that they also differ from those of other machines and of records that were deleted.
+        var (first, last) = options.HasFreshSeeds
+            ? (Math.Max((ulong)TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds(), (_record?.HighestSeed ?? 0) + 1), ulong.MaxValue)
+            : (options.FirstSeed, options.LastSeed);
+        for (var seed = first; seed >= first && seed <= last; seed++)
         {
-            // Run all workloads for one seed before the next seed, so that a campaign that stops early has covered them all.
-            var workload = options.Workloads[(int)(turn % options.Workloads.Count)];
-            var seed = options.FirstSeed + (ulong)(turn / options.Workloads.Count);
-            if (workload == RunCatalog.Swarm && !new SwarmPlan(seed).HasAll(options.Traits))
+            foreach (var workload in options.Workloads.Where(one => one != RunCatalog.Swarm || new SwarmPlan(seed).HasAll(options.Traits)))
             {
-                continue;
-            }
-
-            var what = SeedRuns.Check(seed, SeedsEach == 1 || SeedRuns.IsDoubled(seed), RunOne);
-            if (what is not null)
-            {
-                lock (_gate)
+                if (_campaign.Real >= options.TimeLimit)
                 {
-                    var failure = new FoundFailure(workload, seed, what, $"./coterie-sim --workload {workload} --seeds {seed}");
-                    _failures.Add(failure);
-                    progress.WriteLine($"found: {what.Split('\n')[0]}: {failure.Again}");
+                    yield break;
                 }
-            }
 
-            Simulation RunOne(ulong one)
+                if (!IsRepetition && !options.RepeatsPassed && _record?.HasPassed(options.Build, workload, seed) == true)
+                {
+                    _skipped++;
+                    continue;
+                }
+
+                yield return (workload, seed);
+            }
+        }
+    }
+
+    private void RunSeed(string workload, ulong seed)
+    {
+        var run = RunCatalog.Find(workload);
+        run = run is SwarmRun whole ? whole with { Reduction = options.Reduction } : run;
+        var what = SeedRuns.Check(seed, IsRepetition || SeedRuns.IsDoubled(seed), RunOnce);
+
+        // The canary has to fail, so it would spoil the count of its build.
+        if (workload != RunCatalog.Canary)
+        {
+            _record?.Add(new(options.Build, workload, seed, HasPassed: what is null));
+        }
+
+        if (what is not null)
+        {
+            Found(run, new FoundFailure(workload, seed, what, FoundFailure.Command(workload, seed, options.Reduction)));
+        }
+
+        Simulation RunOnce(ulong one)
+        {
+            var report = run.Run(one);
+            lock (_gate)
             {
-                var report = RunCatalog.Find(workload).Run(one);
                 _campaign.Add(report);
                 if (report.Measured is { } measured)
                 {
-                    lock (_gate)
-                    {
-                        progress.WriteLine(measured);
-                    }
+                    progress.WriteLine(measured);
                 }
+            }
 
-                return report.Wrong is null ? report.Simulation : throw new SimulationViolationException(report.Wrong);
+            return report.Wrong is null ? report.Simulation : throw new SimulationViolationException(report.Wrong);
+        }
+    }
+
+    /// <summary>Reports the failure before it is shrunk, which can take minutes.</summary>
+    private void Found(ClusterRun run, FoundFailure failure)
+    {
+        lock (_gate)
+        {
+            _failures.Add(failure);
+            progress.WriteLine($"found: {failure.What.Split('\n')[0]}: {failure.Again}");
+        }
+
+        if (run is SwarmRun { Reduction.IsNone: true } swarm && options.Shrinks
+            && swarm.Shrink(failure.Seed, failure.What) is ({ Reduction.IsNone: false } smallest, var what))
+        {
+            var again = FoundFailure.Command(failure.Workload, failure.Seed, smallest.Reduction);
+            lock (_gate)
+            {
+                _failures[_failures.IndexOf(failure)] = failure with { Smallest = failure with { What = what, Again = again } };
+                progress.WriteLine($"shrunk: {again}\n{smallest.PlanOf(failure.Seed)}");
             }
         }
     }
 
     private void Report()
     {
-        if (_campaign.Real - _reported >= ProgressEvery)
+        lock (_gate)
         {
-            _reported = _campaign.Real;
-            progress.WriteLine(string.Create(
-                CultureInfo.InvariantCulture,
-                $"{_reported:hh\\:mm\\:ss}  {_campaign.Seeds} runs, {_campaign.Virtual.TotalHours:F1} h of virtual time, {_campaign.Requests} operations, {_failures.Count} failures"));
+            if (_campaign.Real - _reported >= ProgressEvery)
+            {
+                _reported = _campaign.Real;
+                progress.WriteLine(string.Create(
+                    CultureInfo.InvariantCulture,
+                    $"{_reported:hh\\:mm\\:ss}  {_campaign.Seeds} runs, {_campaign.Virtual.TotalHours:F1} h of virtual time, "
+                    + $"{_campaign.Requests} operations, {_failures.Count} failures"));
+            }
         }
-    }
-
-    private CampaignSummary Summary()
-    {
-        var hits = _campaign.Probes.Hits;
-        return new CampaignSummary(
-            options.Workloads,
-            _campaign.Seeds,
-            Math.Round(_campaign.Virtual.TotalHours, 2),
-            Math.Round(_campaign.Real.TotalSeconds, 1),
-            Math.Round(Environment.CpuUsage.TotalTime.TotalSeconds, 1),
-            Math.Round(_campaign.Virtual / Environment.CpuUsage.TotalTime, 1),
-            _campaign.Requests,
-            _campaign.Faults,
-            _campaign.FaultsMedian,
-            new SortedDictionary<string, long>(
-                hits.Where(static hit => hit.Key.StartsWith(FaultPrefix, StringComparison.Ordinal)).ToDictionary(static hit => hit.Key[FaultPrefix.Length..], static hit => hit.Value),
-                StringComparer.Ordinal),
-            new SortedDictionary<string, long>(hits.Where(static hit => !hit.Key.StartsWith(FaultPrefix, StringComparison.Ordinal)).ToDictionary(), StringComparer.Ordinal),
-            options.Workloads.Contains(RunCatalog.Swarm) ? PairSummary.Of(_campaign.Pairs) : null,
-            [.. _failures.OrderBy(static failure => failure.Seed)]);
-    }
-
-    private string Text(CampaignSummary summary)
-    {
-        var lines = new List<string>
-        {
-            string.Create(CultureInfo.InvariantCulture, $"runs                 {summary.Runs} of {summary.Workloads.Count} workloads"),
-            string.Create(
-                CultureInfo.InvariantCulture,
-                $"virtual hours        {summary.VirtualHours} in {summary.RealSeconds} s, {summary.CpuSeconds} s of processor time: "
-                + $"{summary.TimesRealTime} times real time on one core"),
-            string.Create(CultureInfo.InvariantCulture, $"operations checked   {summary.Operations}"),
-            string.Create(CultureInfo.InvariantCulture, $"faults and repairs   {summary.Faults}, {summary.FaultsMedian} in a run (median)"),
-            $"                     {string.Join(", ", summary.FaultsByKind.Select(static kind => $"{kind.Key} {kind.Value}"))}",
-            $"failures             {summary.Failures.Count}",
-        };
-        if (summary.Pairs is { } pairs)
-        {
-            lines.Add($"pairs met            {pairs.Met.Count} of {pairs.Possible}; {pairs.Excluded.Count} others cannot occur");
-            lines.AddRange(_campaign.Pairs.Describe().Select(static line => $"  {line}"));
-        }
-
-        foreach (var failure in summary.Failures.Take(FailuresShown))
-        {
-            lines.Add("");
-            lines.Add($"{failure.Workload}, seed {failure.Seed}. To run it again: {failure.Again}");
-            lines.Add(failure.What);
-        }
-
-        return string.Join('\n', lines);
     }
 }
-
-/// <param name="CpuSeconds">The CPU time of all threads together.</param>
-internal sealed record CampaignSummary(
-    IReadOnlyList<string> Workloads,
-    int Runs,
-    double VirtualHours,
-    double RealSeconds,
-    double CpuSeconds,
-    double TimesRealTime,
-    long Operations,
-    int Faults,
-    int FaultsMedian,
-    SortedDictionary<string, long> FaultsByKind,
-    SortedDictionary<string, long> SituationsMet,
-    PairSummary? Pairs,
-    IReadOnlyList<FoundFailure> Failures);
-
-/// <summary>The pairs that the swarm has met, each with its number of runs, and those that it has not.</summary>
-internal sealed record PairSummary(int Possible, Dictionary<string, int> Met, IReadOnlyList<string> NotMet, IReadOnlyList<string> Excluded)
-{
-    public static PairSummary Of(PairCoverage coverage) => new(
-        PairCoverage.Possible.Count(),
-        coverage.Met.ToDictionary(static pair => pair.ToString(), coverage.RunsOf),
-        [.. coverage.NotMet.Select(static pair => pair.ToString())],
-        [.. Pair.All.Where(Exclusions.Pairs.Contains).Select(static pair => pair.ToString())]);
-}
-
-internal sealed record FoundFailure(string Workload, ulong Seed, string What, string Again);

@@ -12,8 +12,8 @@ case "${1:-}" in
     seeds)
         # The swarm is one of many workloads, so it gets half of the time for itself.
         half="$(LC_ALL=C awk -v hours="${COTERIE_HOURS:-1}" 'BEGIN { print hours / 2 }')"
-        check_aloud "simulated clusters, seeds from $first" ./coterie-sim --seeds "$first-$((first + 100000000))" --hours "$half"
-        check_aloud "the swarm, seeds from $first" ./coterie-sim --workload swarm --seeds "$first-$((first + 100000000))" --hours "$half"
+        check_aloud "simulated clusters, fresh seeds" ./coterie-sim --seeds fresh --hours "$half"
+        check_aloud "the swarm, fresh seeds" ./coterie-sim --workload swarm --seeds fresh --hours "$half"
         ;;
     day) check_aloud "a simulated day of carts, events and queues, seeds from $first" ./coterie-sim --workload day --seeds "$first-$((first + 3))" ;;
     crashes) check_aloud "images of killed stores" ./coterie-sim --crash-images 10000 ;;

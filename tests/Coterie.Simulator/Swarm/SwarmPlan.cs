@@ -17,7 +17,9 @@ public sealed class SwarmPlan
     private readonly List<Enum> _traits = [];
     private readonly SeededRandom _random;
 
-    public SwarmPlan(ulong seed)
+    /// <param name="hasPast">Whether to choose all events of the past if the seed chooses none.</param>
+    /// <param name="without">Traits that are left out although the seed chooses them.</param>
+    public SwarmPlan(ulong seed, bool hasPast = false, IEnumerable<Enum>? without = null)
     {
         _random = new SeededRandom(seed, "swarm plan");
         ChooseLayout();
@@ -30,6 +32,12 @@ public sealed class SwarmPlan
         }
 
         ChoosePast();
+        if (hasPast && Past.Count == 0)
+        {
+            _traits.AddRange(Enum.GetValues<PastEvent>().Cast<Enum>());
+        }
+
+        _traits.RemoveAll((without ?? []).Contains);
     }
 
     /// <summary>All features, faults, layouts and events of the past. No two have the same name.</summary>
@@ -44,6 +52,9 @@ public sealed class SwarmPlan
 
     /// <summary>The events, such as rollbacks, that may occur before the workloads start. Most plans have none.</summary>
     public IReadOnlyList<PastEvent> Past => [.. _traits.OfType<PastEvent>()];
+
+    /// <summary>The chosen traits without which the plan still makes sense, which are all but the layout.</summary>
+    public IReadOnlyList<Enum> Optional => [.. Past.Cast<Enum>(), .. Features.Cast<Enum>(), .. Faults.Cast<Enum>()];
 
     public int Datacenters => Has(Layout.OneDatacenter) ? 1 : Has(Layout.TwoDatacenters) ? 2 : 3;
 

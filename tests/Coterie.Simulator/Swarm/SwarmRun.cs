@@ -2,6 +2,7 @@ using System.Net;
 using Coterie.Node;
 using Coterie.Simulator.Cluster;
 using Coterie.Simulator.Faults;
+using Coterie.Simulator.Kernel;
 using Coterie.Simulator.Runs;
 using Coterie.Simulator.Swarm.Past;
 
@@ -53,23 +54,35 @@ public sealed record SwarmRun : ClusterRun
     /// <summary>Whether every seed has a past, with all events if it has chosen none, and no workloads follow.</summary>
     public bool IsPastOnly { get; init; }
 
+    public Reduction Reduction { get; init; } = Reduction.None;
+
+    public SwarmPlan PlanOf(ulong seed) => new(seed, IsPastOnly, Reduction.Without);
+
+    /// <summary>Finds a smaller run in which this seed fails the same check. Returns it with its violation.</summary>
+    public (SwarmRun Run, string Violation) Shrink(ulong seed, string violation)
+    {
+        var shrinker = new Shrinker(reduction => SeedRuns.Check(seed, twice: false, (this with { Reduction = reduction }).Verify));
+        var smallest = shrinker.Shrink(PlanOf(seed).Optional, violation);
+        return (this with { Reduction = smallest.Reduction }, smallest.Violation);
+    }
+
     protected override ClusterRun For(ulong seed)
     {
-        var plan = new SwarmPlan(seed);
+        var plan = PlanOf(seed);
         return this with
         {
             Cluster = ClusterOf(plan),
             Faults = FaultsOf(plan),
             HasHints = plan.Has(Layout.WithHints),
-            Span = plan.Has(Feature.SweptRows) ? TimeSpan.FromMinutes(3) : Span,
+            Span = Reduction.Shorten(plan.Has(Feature.SweptRows) ? TimeSpan.FromMinutes(3) : Span),
         };
     }
 
     protected override void Run(SimulatedCluster cluster, FaultPlan faults, RunReport report)
     {
-        var plan = new SwarmPlan(cluster.Simulation.Seed);
-        report.Chosen = plan.ToString();
-        if (plan.Past.Count > 0 || IsPastOnly)
+        var plan = PlanOf(cluster.Simulation.Seed);
+        report.Chosen = $"{plan}\nfaults last {Span}";
+        if (plan.Past.Count > 0)
         {
             RunPast(cluster, faults, plan);
         }
@@ -149,13 +162,15 @@ public sealed record SwarmRun : ClusterRun
         }
     }
 
+    private Simulation Verify(ulong seed) =>
+        Run(seed) is var report && report.Wrong is null ? report.Simulation : throw new SimulationViolationException(report.Wrong);
+
     private void RunPast(SimulatedCluster cluster, FaultPlan faults, SwarmPlan plan)
     {
         // The past heals its faults more often than the workloads' plan does, because most of its events need some nodes to serve.
         var chosen = plan.Faults.Intersect(FaultsOfThePast).ToHashSet();
         var options = Faults with { Only = chosen, Repair = 4 + (6 * chosen.Count), PauseMax = TimeSpan.FromSeconds(0.5) };
-        var events = plan.Past.Count > 0 ? plan.Past : Enum.GetValues<PastEvent>();
-        new PastRun(cluster, new FaultPlan(cluster, options, faults.Done), events).Run();
+        new PastRun(cluster, new FaultPlan(cluster, options, faults.Done), plan.Past).Run();
         (cluster.Simulation.Network.StallChance, cluster.Simulation.Network.ResetChance) = (Faults.StallChance, Faults.LossChance);
     }
 
