@@ -1,5 +1,6 @@
 using Coterie.Cluster.Membership;
 using Coterie.Cluster.Transport;
+using Coterie.Model.Formats;
 using Coterie.Replica.Deletes;
 using Coterie.Replica.Mutations;
 using Coterie.Replica.Outliers;
@@ -12,6 +13,9 @@ namespace Coterie.Replica.Paxos;
 
 public sealed record PaxosParts
 {
+    /// <summary>The first format level at which all replicas take part in rounds for dropped tables.</summary>
+    private static readonly FormatLevel DroppedTablesSince = new(12);
+
     public required NodeId Self { get; init; }
 
     public required IStorageEngine Engine { get; init; }
@@ -45,4 +49,7 @@ public sealed record PaxosParts
     public PartitionOutliers? Outliers { get; init; }
 
     public required ILogger<PaxosHandler> Logger { get; init; }
+
+    /// <summary>Whether the table's pending proposals are finished in the background, and its state is handed over and recovered.</summary>
+    internal bool MaintainsStateOf(StorageId table) => Engine.Format >= DroppedTablesSince ? Tables.Keeps(table) : Tables.Contains(table);
 }

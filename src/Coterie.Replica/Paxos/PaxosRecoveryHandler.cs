@@ -1,5 +1,4 @@
 using Coterie.Cluster.Transport;
-using Coterie.Model.Formats;
 using Coterie.Model.Keys;
 using Coterie.Model.Wire;
 using Coterie.Replica.Paxos.State;
@@ -10,9 +9,6 @@ namespace Coterie.Replica.Paxos;
 /// <summary>Serves Paxos state to replicas that lost their store: lists the partitions, and returns each one's state.</summary>
 public sealed class PaxosRecoveryHandler(PaxosHandler handler, PaxosParts parts) : IRequestHandler
 {
-    /// <summary>The first format level at which dropped tables are listed. Earlier versions would retry them without end.</summary>
-    private static readonly FormatLevel DroppedTablesSince = new(12);
-
     public void Handle(in Request request)
     {
         Work work = request.Verb == Verb.PartitionRecall
@@ -78,11 +74,7 @@ public sealed class PaxosRecoveryHandler(PaxosHandler handler, PaxosParts parts)
 
         protected override byte[] Answer() => states.NamesAfter(after, IsListed).ToBytes();
 
-        private bool IsListed(ReadOnlyMemory<byte> partition)
-        {
-            var table = DataKey.TableOf(partition.Span);
-            return (_parts.Engine.Format >= DroppedTablesSince ? _parts.Tables.Keeps(table) : _parts.Tables.Contains(table))
-                && _parts.Horizons.ReplicasOf(partition.Span).Contains(other);
-        }
+        private bool IsListed(ReadOnlyMemory<byte> partition) =>
+            _parts.MaintainsStateOf(DataKey.TableOf(partition.Span)) && _parts.Horizons.ReplicasOf(partition.Span).Contains(other);
     }
 }

@@ -1,5 +1,6 @@
 using Coterie.Cluster.Consensus.Partitions;
 using Coterie.Cluster.Transport;
+using Coterie.Model.Keys;
 using Coterie.Model.Wire;
 using Coterie.Replica.Paxos.State;
 
@@ -24,6 +25,8 @@ public sealed class PendingProposalsHandler(PaxosHandler handler, PaxosParts par
             parts.Writer.TryEnqueue(new PendingProposalRemoval(_states, forgotten.ConvertAll(partition => _states.Rent(PartitionStates.KeyOf(partition.Span)))));
         }
 
-        request.Reply.Send(ReplyStatus.Ok, new PartitionReview(parts.PendingProposals.Overdue(PendingAge, PartitionReview.PartitionsMax)).ToBytes());
+        var overdue = parts.PendingProposals.Overdue(PendingAge, PartitionReview.PartitionsMax)
+            .FindAll(pending => parts.MaintainsStateOf(DataKey.TableOf(pending.Key.Span)));
+        request.Reply.Send(ReplyStatus.Ok, new PartitionReview(overdue).ToBytes());
     }
 }
