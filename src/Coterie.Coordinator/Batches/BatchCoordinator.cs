@@ -58,19 +58,10 @@ public sealed class BatchCoordinator(ClusterContext cluster, IWriteCoordinator w
         foreach (var request in requests)
         {
             var replicas = cluster.Maps.For(request.Keyspace.Name)?.Lookup(request.Token) ?? ReplicaSet.Empty;
-            var alive = new bool[replicas.Count];
-            for (var slot = 0; slot < alive.Length; slot++)
-            {
-                alive[slot] = cluster.Liveness.IsAlive(replicas.Nodes[slot]);
-            }
-
-            tally.Begin(replicas, request.Requirement, alive);
             var hintsDo = request.Requirement.HintSuffices && hints.Options.Window > TimeSpan.Zero && !cluster.IsLeaving;
-            if (tally.IsUnavailable(out var required, out var aliveCount) && !hintsDo)
+            if (!hintsDo && tally.Unavailability(replicas, request.Requirement, cluster.Liveness.IsAlive) is { } unavailable)
             {
-                return cluster.Metadata.Current.HasMovedSince(placed)
-                    ? FirstUnavailable(requests)
-                    : new WriteOutcome(new RequestOutcome(RequestResult.Unavailable, required, aliveCount, 0, DataPresent: false), null);
+                return cluster.Metadata.Current.HasMovedSince(placed) ? FirstUnavailable(requests) : new WriteOutcome(unavailable, null);
             }
         }
 

@@ -297,6 +297,13 @@ public sealed class PaxosWriteCoordinator : IConditionalWriteCoordinator
                 return _owner.Ended(_replicas, RequestResult.Success) with { IsApplied = true };
             }
 
+            // SERIAL can be met from a region without copies, but a local commit cannot. The write would be applied, and yet time out.
+            if (_tried.Count == 0 && _request.Requirement.Scope == RequirementScope.LocalDatacenter
+                && new ResponseTally().Unavailability(_replicas, _request.Requirement, _owner._cluster.Liveness.IsAlive) is { } lack)
+            {
+                return _owner.Ended(_replicas, RequestResult.Unavailable) with { Outcome = lack };
+            }
+
             if (await StampAsync(mutation, newest, tally) is not { } stamped)
             {
                 return null;

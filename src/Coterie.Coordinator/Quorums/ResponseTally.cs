@@ -151,6 +151,15 @@ internal sealed class ResponseTally
         return false;
     }
 
+    /// <summary>Begins a count only to see whether a request could succeed now. Returns its outcome if not, and otherwise null.</summary>
+    public RequestOutcome? Unavailability(ReplicaSet replicas, ReplicaRequirement requirement, Func<NodeId, bool> isAlive)
+    {
+        Begin(replicas, requirement, [.. replicas.Nodes.Select(isAlive)]);
+        return IsUnavailable(out var required, out var alive)
+            ? new(RequestResult.Unavailable, required, alive, 0, DataPresent: false)
+            : null;
+    }
+
     /// <summary>Selects the replica if its group has fewer selected replicas than required; <paramref name="chosen"/> counts them per group.</summary>
     public bool TrySelect(int slot, Span<int> chosen)
     {

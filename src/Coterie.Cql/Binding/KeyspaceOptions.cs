@@ -42,9 +42,8 @@ internal sealed record KeyspaceOptions(ReplicationStrategy? Replication, bool? D
     /// <summary>Refuses copies in a data centre that has no nodes.</summary>
     public void CheckDatacenters(ClusterMetadata metadata)
     {
-        if (metadata.IsBootstrapped && Replication is NetworkTopologyStrategy topology
-            && topology.ReplicationFactors.Keys.Except(metadata.Nodes.Values.Select(static node => node.Datacenter)).FirstOrDefault()
-                is { } unknown)
+        if (Replication is NetworkTopologyStrategy topology
+            && WithoutNodes(topology.ReplicationFactors.Keys, metadata) is [var unknown, ..])
         {
             throw new CqlConfigurationException(
                 $"Unrecognized strategy option {{{unknown}}} passed to NetworkTopologyStrategy: there is no such data centre");
@@ -52,13 +51,15 @@ internal sealed record KeyspaceOptions(ReplicationStrategy? Replication, bool? D
     }
 
     /// <summary>Returns a warning if the statement lowers a replication factor, or if existing data centres ignore its factor; else null.</summary>
-    public static string? Warning(AlterKeyspaceStatement alter, ReplicationStrategy before, ReplicationStrategy after)
+    public static string? Warning(AlterKeyspaceStatement alter, ReplicationStrategy before, ReplicationStrategy after, ClusterMetadata metadata)
     {
         if (before is not NetworkTopologyStrategy { ReplicationFactors: var old } || after is not NetworkTopologyStrategy { ReplicationFactors: var factors })
         {
             return Copies(after) < Copies(before) ? Lowered($"from {Copies(before)} to {Copies(after)}") : null;
         }
 
+        // A keyspace that was dropped while a data centre left still names it, but has no copies there.
+        old = old.RemoveRange(WithoutNodes(old.Keys, metadata));
         var lowered = old.Where(one => factors.GetValueOrDefault(one.Key) < one.Value).Select(one => $"from {one.Value} to {factors.GetValueOrDefault(one.Key)} in {one.Key}").ToList();
         var given = OptionValues.Map(alter.Options.First(static option => option.Name == "replication"));
         var ignoring = given.TryGetValue(ReplicationFactor, out var factor) ? factors.Keys.Where(name => !given.ContainsKey(name) && factors[name] != Factor(factor, ReplicationFactor)).ToList() : [];
@@ -73,6 +74,9 @@ internal sealed record KeyspaceOptions(ReplicationStrategy? Replication, bool? D
 
         static int Copies(ReplicationStrategy strategy) => strategy.FactorsSeenFrom("").Values.Sum();
     }
+
+    private static List<string> WithoutNodes(IEnumerable<string> datacenters, ClusterMetadata metadata) =>
+        metadata.IsBootstrapped ? [.. datacenters.Except(metadata.Nodes.Values.Select(static node => node.Datacenter))] : [];
 
     private static KeyspaceConsistency BindConsistency(OptionSyntax option) => option.Value?.Text switch
     {

@@ -49,7 +49,9 @@ internal static class SchemaBinder
             throw CqlInvalidException.UnknownName($"Keyspace '{alter.Name}' does not exist");
         }
 
-        var warning = before is not null && options.Replication is { } after ? KeyspaceOptions.Warning(alter, before, after) : null;
+        var warning = before is not null && options.Replication is { } after
+            ? KeyspaceOptions.Warning(alter, before, after, scope.Metadata)
+            : null;
         return Plan(new AlterKeyspace(alter.Name, alter.IfExists, options.Replication, options.DurableWrites, options.Consistency), "UPDATED", alter.Name, null, warning);
     }
 

@@ -137,7 +137,8 @@ public sealed class EmptyRegionTests : IAsyncLifetime
 
         await ChangeAsync(new UndropKeyspace(_cluster.Nodes[0].Metadata.DroppedKeyspaces.Keys.Single(), "old"), static _ => true);
         Assert.Equal(ErrorCode.Unavailable, (await east.QueryAsync("SELECT p FROM old.t")).Error().Code);
-        await east.RunAsync($"ALTER KEYSPACE old WITH replication = {{{Topology}, 'east': 1}}");
+        (await east.RunAsync($"ALTER KEYSPACE old WITH replication = {{{Topology}, 'east': 1}}")).Reader(out var warnings, out _);
+        Assert.Empty(warnings);
         await UntilAsync(static metadata => metadata.Keyspaces["old"].PendingReplication is null);
         await east.RunAsync("INSERT INTO old.t (p) VALUES (2)");
         Assert.Equal([2], await east.IntsAsync("SELECT p FROM old.t"));
