@@ -208,8 +208,9 @@ public sealed class CoterieNode : IAsyncDisposable
 
     public int PreparedStatements => _frontend?.Prepared.Count ?? 0;
 
-    /// <summary>The handler of DynamoDB API requests, for the host's listener. Null unless the node is serving.</summary>
-    public DynamoFrontend? Dynamo => IsServing ? _frontend?.Dynamo.Frontend : null;
+    /// <summary>The handler of DynamoDB API requests, for the host's listener. Null if it is not running.</summary>
+    public DynamoFrontend? Dynamo =>
+        IsServing || (Status.State == ServiceState.Draining && _stop is null) ? _frontend?.Dynamo.Frontend : null;
 
     /// <summary>Authenticates clients of the non-CQL APIs. Null if authentication is off or the node has not started.</summary>
     public Logins? Logins => _frontend?.Logins;
@@ -306,6 +307,9 @@ public sealed class CoterieNode : IAsyncDisposable
     /// <summary>Starts one of the host's loops, with the node's own failure handling. The caller disposes of it.</summary>
     public void Supervise(BackgroundLoop loop) => _context.Start(loop);
 
+    /// <summary>Reports the node as stopping, while the host's own listeners still finish their requests.</summary>
+    public void AnnounceStop() => _isStopping = true;
+
     /// <summary>
     /// Stops the node: refuses new clients, answers requests in flight, disconnects from its peers, and drains the storage writer. All
     /// calls await the same shutdown.
@@ -361,8 +365,15 @@ public sealed class CoterieNode : IAsyncDisposable
         });
 
     /// <summary>Whether the node is serving, and is not refilling a lost store. The loss of its latest writes does not count.</summary>
-    private bool HasItsData() =>
-        IsServing && _cluster!.Metadata.VotesLostAt is { } lostAt && (lostAt == Epoch.Zero || CountIncomplete() == 0);
+    /// <remarks>Neither does a Raft group that it is only joining. That may wait for the very node that asks.</remarks>
+    private bool HasItsData()
+    {
+        return IsServing && _cluster!.Metadata.VotesLostAt is { } lostAt
+            && (lostAt == Epoch.Zero || (_replica!.Incomplete == 0 && !_replica.Groups.Status().Any(IsRefilling)));
+
+        bool IsRefilling(GroupStatus member) =>
+            member is { IsClosed: true, Group.Roster: var roster } && roster.In(roster.Present).Contains(Id);
+    }
 
     private int CountIncomplete() => _replica is { } replica ? replica.Incomplete + replica.Groups.Status().Count(static group => group.IsClosed) : 0;
 

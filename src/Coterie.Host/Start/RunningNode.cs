@@ -331,6 +331,7 @@ internal sealed partial class RunningNode : IAsyncDisposable
     /// <summary>Stops accepting clients, answers in-flight requests and stores all accepted writes.</summary>
     public async Task DrainAsync()
     {
+        _node.AnnounceStop();
         await (_dynamo?.StopAsync(_drainTimeout) ?? Task.CompletedTask);
         await _node.StopAsync();
     }

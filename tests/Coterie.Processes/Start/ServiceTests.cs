@@ -1,4 +1,6 @@
+using System.Net;
 using System.Net.Http.Json;
+using System.Net.Sockets;
 using System.Text.Json.Nodes;
 using Coterie.Clients.Cql;
 using Coterie.Processes.Fixtures;
@@ -11,6 +13,34 @@ public sealed class ServiceTests : IDisposable
     private readonly TemporaryDirectory _directory = new();
 
     public void Dispose() => _directory.Dispose();
+
+    [Fact]
+    public async Task A_node_is_not_ready_while_it_finishes_a_DynamoDB_request()
+    {
+        var (node, cancellation) = (NodeConfiguration.Cluster(_directory.Path, 1)[0], TestContext.Current.CancellationToken);
+        var dynamo = new IPEndPoint(node.Address, 8000);
+        await using var process = await node.StartUpAsync($"--DynamoDb:Address={dynamo}");
+        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
+        await NodeMetrics.ReadyAsync(node);
+        using var socket = new TcpClient();
+        await socket.ConnectAsync(dynamo, cancellation);
+        using var answer = new StreamReader(socket.GetStream());
+
+        // The node asks for the body once it has begun the request.
+        var head = "POST / HTTP/1.1\r\nHost: localhost\r\nX-Amz-Target: DynamoDB_20120810.ListTables\r\n"u8.ToArray();
+        await socket.GetStream().WriteAsync((byte[])[.. head, .. "Content-Length: 2\r\nExpect: 100-continue\r\n\r\n"u8], cancellation);
+        Assert.Equal("HTTP/1.1 100 Continue", await answer.ReadLineAsync(cancellation));
+        process.Signal(PosixSignalNumber.Terminate);
+        await Until.TrueAsync("it is not ready", async () =>
+        {
+            using var ready = await http.GetAsync($"http://{node.Admin}/readyz", cancellation);
+            return !ready.IsSuccessStatusCode;
+        });
+
+        await socket.GetStream().WriteAsync("{}"u8.ToArray(), cancellation);
+        Assert.Contains("TableNames", await answer.ReadToEndAsync(cancellation), StringComparison.Ordinal);
+        Assert.Equal(0, await process.ExitAsync());
+    }
 
     [Fact]
     public async Task SIGTERM_drains_in_flight_requests_and_exits_with_success()

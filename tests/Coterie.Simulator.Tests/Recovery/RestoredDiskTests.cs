@@ -9,6 +9,7 @@ using Coterie.Simulator.Runs;
 using Coterie.Simulator.Tests.Runs;
 using Coterie.Storage;
 using Coterie.Storage.Writer;
+using Coterie.Simulator.Workloads;
 using static Coterie.Simulator.Tests.Recovery.DiskSteps;
 using static Coterie.Simulator.Workloads.RegisterWorkloadOptions;
 
@@ -267,6 +268,26 @@ public sealed class RestoredDiskTests
         node.Disk.NoSpace = false;
         ExpectRefilled(script, node);
     });
+
+    /// <summary>A node that has once lost its store joins a Raft group only after all members have answered, even the old one.</summary>
+    [Fact]
+    public void An_old_store_does_not_wait_for_a_node_that_is_taking_its_place() =>
+        Run(Usual with { Nodes = 4, Configure = Hurried.Members }, LeaderBased, static script =>
+        {
+            var (successor, leaver) = (script.Cluster.Nodes[0], script.Cluster.Nodes[3]);
+            script.Must($"CREATE KEYSPACE waits WITH replication = {Replication.Three}", "CREATE TABLE waits.t (k int PRIMARY KEY)");
+            GiveUpStore(script, successor);
+            var copy = leaver.CopyDisk();
+            Restart(script, leaver);
+            script.Wait(2);
+            Assert.True(script.Cluster.Leave(leaver));
+            leaver.Crash(silent: false);
+            script.Await(() => successor.Node!.Groups.Any(static member => member.IsClosed));
+
+            leaver.RestoreDisk(copy);
+            leaver.Start();
+            script.Cluster.AwaitServing(Script.Limit);
+        });
 
     [Fact]
     public void A_store_stays_old_after_its_witness_has_restarted() => Run(Usual, Leaderless, static script =>

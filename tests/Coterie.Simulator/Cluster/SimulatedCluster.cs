@@ -247,7 +247,8 @@ public sealed class SimulatedCluster
     {
         if (!Simulation.RunUntil(() => _givenUp.Count == 0 && _nodes.TrueForAll(static node => node.IsAtRest), limit))
         {
-            var missing = string.Join(", ", _nodes.Where(static node => !node.IsServing).Select(static node => node.Machine.Name));
+            var missing = string.Join(", ", _nodes.Where(static node => !node.IsServing)
+                .Select(static node => $"{node.Machine.Name}, which is {node.Node?.Status.Description ?? "down"},"));
             throw new SimulationViolationException($"{missing} did not serve clients within {limit} (seed {Simulation.Seed}).\n{DescribeRing()}\n{Log.Tail(60)}");
         }
 
@@ -304,6 +305,7 @@ public sealed class SimulatedCluster
     public string DescribeRing() => string.Join('\n', _nodes.Select(static node => node.Node is not { Deletes: { } deletes } running ? $"{node.Machine.Name} down"
         : $"{node.Machine.Name} ring {running.Metadata.Ring.Epoch} {running.Metadata.Ring.Change?.Step.ToString() ?? "at rest"}, "
             + $"{deletes.Index.Receiving().Unready} of {deletes.Index.Receiving().All} not ready, "
+            + (running.IsServing && !node.IsWhole ? "recovering, " : "")
             + string.Join("; ", running.Repair?.Pairs().Where(static pair => pair.Failure is not null).Select(static pair => $"{pair.Peer}: {pair.Failure}") ?? [])
             + string.Concat(running.Groups.Where(static member => !member.Group.Roster.IsAtRest).Select(static member =>
                 $"\n  group {member.Group.Id}: {member.Group.Roster} {string.Join(' ', member.Group.Roster.Nodes)}, "
