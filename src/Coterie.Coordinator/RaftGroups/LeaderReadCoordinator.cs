@@ -14,6 +14,8 @@ namespace Coterie.Coordinator.RaftGroups;
 internal sealed class LeaderReadCoordinator(
     LeaderRequests requests, GroupSurvey survey, OwnWrites own, ReadCoordinator reads, ReplicaMaps maps, TimeProvider time) : IReadCoordinator
 {
+    private const int BarriersAtOnce = 64;
+
     private static readonly ReplicaRequirement One = new(RequirementScope.Anywhere, 1);
 
     private readonly ConcurrentDictionary<NodeId, ReplicaSet> _alone = [];
@@ -71,9 +73,9 @@ internal sealed class LeaderReadCoordinator(
         {
             var left = request.Timeout - time.GetElapsedTime(began);
             var leaders = new Dictionary<GroupId, ReplicaSet>();
-            foreach (var members in MembersOf(request))
+            foreach (var (members, barrier) in StartBarriers(request, left))
             {
-                var answer = await requests.BarrierAsync(members, left);
+                var answer = await barrier;
                 if (answer.Result != RequestResult.Success)
                 {
                     return new ReadOutcome(members.OutcomeOf(answer.Result, answer.Alive), [], Exhausted: false, null);
@@ -94,6 +96,18 @@ internal sealed class LeaderReadCoordinator(
             if (time.GetElapsedTime(began) >= request.Timeout)
             {
                 return outcome with { Outcome = outcome.Outcome with { Result = RequestResult.Timeout } };
+            }
+        }
+    }
+
+    /// <summary>Asks the leaders of the read's groups for their barriers. A scan asks many at once, since each may be far away.</summary>
+    private IEnumerable<(ReplicaSet Members, Task<LeaderAnswer> Barrier)> StartBarriers(ReadRequest request, TimeSpan timeout)
+    {
+        foreach (var some in MembersOf(request).Chunk(BarriersAtOnce))
+        {
+            foreach (var started in Array.ConvertAll(some, members => (members, requests.BarrierAsync(members, timeout))))
+            {
+                yield return started;
             }
         }
     }
