@@ -12,7 +12,7 @@ internal static class ConflictRule
     private const string OperatorChooses = "only an operator can tell which store to keep";
 
     /// <param name="conflicts">The peers on other timelines.</param>
-    /// <param name="testimony">A summary of the witnesses' answers; null before their first round ends, and after the start.</param>
+    /// <param name="testimony">The witnesses' answers; null before their first round ends, and once the node counts as started.</param>
     public static StoreHold? HoldOf(
         ClusterMetadata metadata, IReadOnlyList<(NodeId Peer, TimelineConflict Conflict)> conflicts, Testimony? testimony)
     {

@@ -55,6 +55,8 @@ public sealed partial class OldStoreWatch(StoreWatchParts parts) : BackgroundLoo
 
     private bool IsStarting => _waitsUntil is not null && !_checked.Task.IsCompleted;
 
+    private bool IsPending => parts.Timeline.With(Metadata)?.Pending is not null;
+
     public void CloseGate()
     {
         (_metBefore, _storedEpoch) = (parts.Store.ReadPeers(), Metadata.Epoch);
@@ -254,7 +256,7 @@ public sealed partial class OldStoreWatch(StoreWatchParts parts) : BackgroundLoo
     /// </summary>
     private bool IsDecisive(NodeId witness, PositionAnswer answer) => !answer.IsInDoubt
         && parts.EpochOf(witness) >= _storedEpoch
-        && parts.Timeline.With(Metadata)?.Pending is null;
+        && !IsPending;
 
     private (NodeId Witness, PositionAnswer? Answer, bool IsFirst)? NextReply()
     {
@@ -342,7 +344,9 @@ public sealed partial class OldStoreWatch(StoreWatchParts parts) : BackgroundLoo
 
     private void UpdateGate()
     {
-        Testimony? testimony = _checked.Task.IsCompleted || _witnesses.IsInFirstRound ? null : _witnesses.Testimony;
+        // A node on a snapshot counts as starting until its rollback is recorded, even if it has begun to serve without its peers.
+        var hasStarted = _checked.Task.IsCompleted && !IsPending;
+        Testimony? testimony = hasStarted || _witnesses.IsInFirstRound ? null : _witnesses.Testimony;
         var conflict = ConflictRule.HoldOf(Metadata, parts.PeerTimelines.Conflicts, testimony);
         _hold = conflict is { Kind: StoreHoldKind.Abandoned } ? conflict : _verdict?.Hold ?? conflict;
         _witnesses.IsDisputed = _hold is not null;

@@ -153,6 +153,20 @@ public sealed class RollbackTests
     });
 
     [Fact]
+    public void A_node_that_serves_alone_from_a_used_snapshot_stops_when_it_meets_its_peers() => Run(Usual, Leaderless, static script =>
+    {
+        var (nodes, snapshot) = (script.Cluster.Nodes, Snapshot(script));
+        RollBack(script, snapshot, nodes);
+        Insert(script, 1);
+        StopAll(script);
+        StartOn(script, snapshot, [nodes[2]]);
+        nodes[0].Start();
+        nodes[1].Start();
+        ExpectHeld(script, nodes[2], Disputed);
+        ExpectRows(script, [0, 1], nodes[0], nodes[1]);
+    });
+
+    [Fact]
     public void A_node_on_another_snapshot_is_no_part_of_the_rollback() => Run(Usual, Leaderless, static script =>
     {
         var (nodes, snapshot) = (script.Cluster.Nodes, Snapshot(script));
