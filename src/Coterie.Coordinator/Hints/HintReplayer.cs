@@ -201,7 +201,7 @@ public sealed class HintReplayer : BackgroundLoop
         }
 
         progress.Core.Begin(hints, _cluster.Distances.Overlap(_cluster.Self, target));
-        var operation = new ReplayOperation(_cluster.Messenger, target, progress.Core, mutations, _hints.Counters, ReplyTimeout);
+        var operation = new ReplayOperation(_cluster, target, progress.Core, mutations, _hints.Counters, ReplyTimeout);
         await operation.RunAsync();
         var end = progress.Core.End(out var refused);
         _hints.Counters.HintDropped(HintDrop.Refused, refused);

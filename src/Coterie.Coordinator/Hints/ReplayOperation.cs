@@ -1,11 +1,14 @@
+using Coterie.Cluster;
 using Coterie.Cluster.Transport;
+using Coterie.Model.Mutations;
 using Coterie.Model.Threading;
 
 namespace Coterie.Coordinator.Hints;
 
 /// <summary>Sends one chunk of hints to one replica as <see cref="ReplayCore"/> directs, and completes after the last reply.</summary>
 internal sealed class ReplayOperation(
-    IMessenger messenger, NodeId target, ReplayCore core, IReadOnlyList<ReadOnlyMemory<byte>> mutations, HintCounters counters, TimeSpan timeout) : IReplySink
+    ClusterContext cluster, NodeId target, ReplayCore core, IReadOnlyList<ReadOnlyMemory<byte>> mutations, HintCounters counters,
+    TimeSpan timeout) : IReplySink
 {
     private readonly TrackedLock _lock = new();
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -36,7 +39,8 @@ internal sealed class ReplayOperation(
         switch (status)
         {
             case ReplyStatus.Ok:
-                counters.HintReplayed(mutations[slot].Length);
+                var created = new MutationReader(mutations[slot].Span).Created;
+                counters.HintReplayed(mutations[slot].Length, created.IsOfBacklog(cluster.Time.GetUtcNow().ToUnixTimeMilliseconds()));
                 break;
             case ReplyStatus.Stale:
                 counters.HintDropped(HintDrop.Stale);
@@ -66,7 +70,7 @@ internal sealed class ReplayOperation(
         while (TakeNext(out var index))
         {
             Interlocked.Add(ref _sentBytes, mutations[index].Length);
-            messenger.Send(target, Verb.Replay, mutations[index].Span, timeout, this, index);
+            cluster.Messenger.Send(target, Verb.Replay, mutations[index].Span, timeout, this, index);
         }
     }
 

@@ -26,7 +26,10 @@ internal sealed class ReturnedPeers
     public void Returned(NodeId peer, TimeSpan now) => _returnedAt.TryAdd(peer, now);
 
     /// <summary>Ends the delay for each peer once the hints have stopped, or once it has lasted too long.</summary>
-    /// <param name="hints">The number of hints that this node has delivered or received so far.</param>
+    /// <param name="hints">
+    /// The number of hints of a backlog that this node has delivered or received so far. New hints do not count, because a replica that
+    /// has lost its store causes them until it is repaired.
+    /// </param>
     public void Observe(long hints, TimeSpan now)
     {
         (_lastHint, _hints) = (hints == _hints ? _lastHint : now, hints);

@@ -62,9 +62,9 @@ public sealed class MutationHandler : IRequestHandler
             }
             else
             {
-                if (request.Verb == Verb.Replay)
+                if (request.Verb == Verb.Replay && mutation.Created.IsOfBacklog(_horizons.Now))
                 {
-                    _counters.Replays.Increment();
+                    _counters.BacklogReplays.Increment();
                 }
 
                 _outliers.Requests.Observe(mutation.Table, mutation.Token, mutation.PartitionKey);
