@@ -151,6 +151,9 @@ public sealed class EarlySweepTests(ITestOutputHelper output)
             var holders = script.Cluster.Nodes.Where(static node => node.Node!.BatchesHeld > 0).ToList();
             Assert.Equal(["dc1", "dc1"], holders.Select(static node => node.Datacenter));
             holders.ForEach(static node => node.Crash(silent: false));
+
+            // The batch fails with two refusals, so its write to the third replica may still be on its way.
+            script.Wait(0.1);
             blocked.RemoveAll(static verb => verb != Verb.Replay);
             script.Must(new CqlRequest($"{Insert} (2, 2) USING TIMESTAMP 2", All), node: 1);
             Pass(script, TimeSpan.FromDays(9));

@@ -198,7 +198,7 @@ public sealed class EventWorkload(SimulatedCluster cluster, bool isLeaderBased, 
         var (now, events) = (cluster.Simulation.Now, _projection[stored.Stream]);
         if (stored.Data % FailingEvery == 0 && (_firstFailed.TryAdd(stored.Data, now) || now - _firstFailed[stored.Data] < FailingSpan))
         {
-            throw new FormatException("This event fails for a while");
+            throw new PassingException();
         }
 
         if (stored.Version > events.Count + 1)
@@ -221,5 +221,11 @@ public sealed class EventWorkload(SimulatedCluster cluster, bool isLeaderBased, 
             machine.Crash(silent: false);
             StartInstance(machine);
         }
+    }
+
+    /// <summary>Has no stack trace in its text. A parked stream stores that text, and its line numbers vary with the JIT's tiers.</summary>
+    private sealed class PassingException() : Exception("This event fails for a while")
+    {
+        public override string ToString() => Message;
     }
 }
