@@ -5,7 +5,7 @@ using Coterie.Simulator.Swarm;
 
 namespace Coterie.Campaigns;
 
-/// <summary>What a campaign prints at its end.</summary>
+/// <summary>The totals and failures of a campaign, which are printed as text or JSON when it ends.</summary>
 /// <param name="CpuSeconds">The CPU time of all threads together.</param>
 internal sealed record CampaignSummary(
     IReadOnlyList<string> Workloads,

@@ -119,7 +119,7 @@ internal sealed class SeedCampaign(CampaignOptions options, TextWriter output, T
                 }
             }
 
-            return report.Wrong is null ? report.Simulation : throw new SimulationViolationException(report.Wrong);
+            return report.ThrowIfWrong();
         }
     }
 

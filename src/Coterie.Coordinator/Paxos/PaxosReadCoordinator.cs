@@ -61,7 +61,7 @@ internal sealed class PaxosReadCoordinator(
             var voters = find();
             if (voters.Count == 0)
             {
-                // The keyspace was dropped or brought back, or it has no copies here any more. Nobody would answer a round.
+                // There are no replicas to ask, as after DROP KEYSPACE. A prepare round without replicas would never complete.
                 return false;
             }
 

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using Coterie.Simulator.Kernel;
 using Coterie.Simulator.Runs;
 using Coterie.Simulator.Swarm;
 
@@ -23,7 +22,7 @@ internal static class Expectations
             var report = run.Run(seed);
             campaign.Add(report);
             Passed[(run, seed)] = report.Wrong is null;
-            return report.Wrong is null ? report.Simulation : throw new SimulationViolationException(report.Wrong);
+            return report.ThrowIfWrong();
         });
         TestContext.Current.TestOutputHelper?.WriteLine(campaign.Describe());
         if (allRan || Tier.IsLong)

@@ -156,7 +156,10 @@ public sealed class SimulatedNode
     }
 
     /// <summary>Whether the node serves, is still a member, and knows of no move that is under way.</summary>
-    /// <remarks>Runs ask this after every step, so the answer is kept until the metadata changes.</remarks>
+    /// <remarks>
+    /// Membership counts because a node that has left runs on for some seconds. The result is cached until the metadata changes, since
+    /// it is read after every step.
+    /// </remarks>
     public bool IsAtRest
     {
         get
@@ -246,7 +249,7 @@ public sealed class SimulatedNode
         StoresLost++;
     }
 
-    /// <summary>Restarts the node with an empty store, like an operator who moves it away. Other files in the directory stay.</summary>
+    /// <summary>Restarts the node with an empty store, and keeps the other files of its data directory.</summary>
     public void MoveStoreAway()
     {
         Kill();

@@ -30,4 +30,8 @@ public sealed class RunReport(Simulation simulation, Probes probes)
     public int Succeeded { get; set; }
 
     public int Failed { get; set; }
+
+    /// <summary>Returns the simulation if the run found no violation.</summary>
+    /// <exception cref="SimulationViolationException">It found one.</exception>
+    public Simulation ThrowIfWrong() => Wrong is null ? Simulation : throw new SimulationViolationException(Wrong);
 }

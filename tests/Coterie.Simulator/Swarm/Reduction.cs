@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace Coterie.Simulator.Swarm;
 
-/// <summary>What is left out of the plan that a seed chooses, to make a failing run smaller.</summary>
+/// <summary>The parts that are removed from a seed's <see cref="SwarmPlan"/> to minimize a failing run.</summary>
 /// <param name="Without">The features, faults and events of the past that do not occur.</param>
 /// <param name="Halvings">How many times the duration of the faults is halved.</param>
 public sealed record Reduction(ImmutableArray<Enum> Without, int Halvings)

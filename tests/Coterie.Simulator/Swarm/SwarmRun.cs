@@ -2,7 +2,6 @@ using System.Net;
 using Coterie.Node;
 using Coterie.Simulator.Cluster;
 using Coterie.Simulator.Faults;
-using Coterie.Simulator.Kernel;
 using Coterie.Simulator.Runs;
 using Coterie.Simulator.Swarm.Past;
 
@@ -61,7 +60,8 @@ public sealed record SwarmRun : ClusterRun
     /// <summary>Finds a smaller run in which this seed fails the same check. Returns it with its violation.</summary>
     public (SwarmRun Run, string Violation) Shrink(ulong seed, string violation)
     {
-        var shrinker = new Shrinker(reduction => SeedRuns.Check(seed, twice: false, (this with { Reduction = reduction }).Verify));
+        var shrinker = new Shrinker(reduction =>
+            SeedRuns.Check(seed, twice: false, one => (this with { Reduction = reduction }).Run(one).ThrowIfWrong()));
         var smallest = shrinker.Shrink(PlanOf(seed).Optional, violation);
         return (this with { Reduction = smallest.Reduction }, smallest.Violation);
     }
@@ -161,9 +161,6 @@ public sealed record SwarmRun : ClusterRun
             node.Machine.Clock.Offset = 2 * ClockOffsetMax;
         }
     }
-
-    private Simulation Verify(ulong seed) =>
-        Run(seed) is var report && report.Wrong is null ? report.Simulation : throw new SimulationViolationException(report.Wrong);
 
     private void RunPast(SimulatedCluster cluster, FaultPlan faults, SwarmPlan plan)
     {
