@@ -1,3 +1,5 @@
+using Coterie.Simulator.Checkers;
+using Coterie.Simulator.Client;
 using Coterie.Simulator.Faults;
 using Coterie.Simulator.Mistakes;
 using Coterie.Simulator.Runs;
@@ -28,6 +30,38 @@ public sealed class LeaderBatchTests
         (asItShouldBe with { Cluster = asItShouldBe.Cluster with { Tampering = static _ => IntentMistakes.NothingIsCompared() } })
             .MustBeFound(asItShouldBe, 10, "is gone", "missed", "is torn", "twice", "no one order");
     }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_batch_that_was_abandoned_while_the_clocks_were_ahead_is_ended_soon(bool isContended) => Script.Run(new(), script =>
+    {
+        const string Batch = "BEGIN BATCH INSERT INTO g.t (k) VALUES (1); INSERT INTO g.t (k) VALUES (2); APPLY BATCH";
+        var (cluster, coordinator) = (script.Cluster, script.Cluster.Nodes[1]);
+        script.Must(
+            $"CREATE KEYSPACE g WITH replication = {Workloads.Replication.Three} AND consistency = 'global'",
+            "CREATE TABLE g.t (k int PRIMARY KEY)",
+            Batch);
+        SetClocks(TimeSpan.FromHours(1));
+        script.Send(Batch, node: 1);
+        script.Await(() => BatchLeftovers.In(cluster, "g")?.Contains("has a hold", StringComparison.Ordinal) == true);
+        coordinator.Crash(silent: false);
+        coordinator.Start();
+        SetClocks(TimeSpan.Zero);
+        if (isContended)
+        {
+            Assert.Equal(CqlOutcome.Ok, script.AskOnce(Batch, node: 0).Outcome);
+        }
+
+        script.Wait(20);
+        Assert.Null(BatchLeftovers.In(cluster, "g"));
+
+        void SetClocks(TimeSpan offset)
+        {
+            cluster.Nodes.ToList().ForEach(node => node.Machine.Clock.Offset = offset);
+            script.Wait(5);
+        }
+    });
 
     private static LeaderBatchRun Unlucky(LeaderBatchRun run) => run with { Cluster = run.Cluster with { ItemCoordinators = static (node, own) => new LostRelease(node, own).All } };
 }

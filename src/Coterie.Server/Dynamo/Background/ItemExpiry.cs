@@ -6,6 +6,7 @@ using Coterie.Model.Metadata;
 using Coterie.Model.Reads;
 using Coterie.Model.Schema;
 using Coterie.Server.Dynamo.Items;
+using Coterie.Server.Dynamo.Transactions;
 
 namespace Coterie.Server.Dynamo.Background;
 
@@ -32,6 +33,11 @@ internal sealed class ItemExpiry(LoopParts parts, TimeProvider expiryTime) : Tab
         }
 
         var now = (isOfRecords ? Parts.Time : expiryTime).GetUtcNow().ToUnixTimeSeconds();
+        var past = new ValueRange(BytesOf(now - PastSecondsMax), true, BytesOf(now), false);
+
+        // Records that a wrong clock has dated. The range begins after the tokens of finished transactions, of which there are many.
+        var farAhead = new ValueRange(BytesOf(now + ItemIntents.TokenSeconds + 60), true, null, false);
+        ValueRange[] times = isOfRecords ? [past, farAhead] : [past];
         var due = new ReadCommand
         {
             Table = table.Schema.StorageId,
@@ -40,19 +46,21 @@ internal sealed class ItemExpiry(LoopParts parts, TimeProvider expiryTime) : Tab
             EndToken = Token.Border(place + 1, workers.Count),
             Slices = [RowSlice.All],
             Limit = RowsAtOnce,
-            Filters = [new RowFilter(ColumnKind.Regular, ItemSchema.ExpiryColumn.Value, TestedPart.Value, default, [new ValueRange(BytesOf(now - PastSecondsMax), true, BytesOf(now), false)])],
+            Filters = [new RowFilter(ColumnKind.Regular, ItemSchema.ExpiryColumn.Value, TestedPart.Value, default, times)],
             FiltersSuffice = true,
         };
         var cursor = new RowCursor(Parts.Items.Rows, table, table.Schema, due, isConsistent: false);
         while (!cursor.IsAtEnd)
         {
             Stopping.ThrowIfCancellationRequested();
-            var expired = (await cursor.NextItemsAsync(RowsAtOnce)).FindAll(row => IsExpired(table, row, now));
-            await (isOfRecords
-                ? WriteAllAsync(expired, row => Parts.Items.Intents.EndAsync(table, TransactionRecord.Of(row.Stored.Item)!))
-                : RemoveAsync(table, expired, now));
+            var found = await cursor.NextItemsAsync(RowsAtOnce);
+            await (isOfRecords ? EndOverdueAsync(table, found) : RemoveAsync(table, found.FindAll(row => IsExpired(table, row, now)), now));
         }
     }
+
+    private Task EndOverdueAsync(DynamoTable records, List<ItemRow> found) => WriteAllAsync(
+        found.Where(row => TransactionRecord.Of(row.Stored.Item) is { } record && Parts.Items.Intents.IsOverdue(record)),
+        row => Parts.Items.Intents.EndAsync(records, TransactionRecord.Of(row.Stored.Item)!));
 
     /// <summary>Removes each item only if it is still expired, because the replica that reported it may be stale.</summary>
     private async Task RemoveAsync(DynamoTable table, List<ItemRow> seen, long now)

@@ -20,6 +20,13 @@ internal sealed class ItemIntents(ExecutionServices services, ItemTables tables,
 
     private static readonly Backoff Backoff = new(TimeSpan.FromMilliseconds(2), TimeSpan.MaxValue);
 
+    /// <summary>
+    /// Whether any node may end the transaction. A due time far ahead was taken from a wrong clock, and waiting for it would block the
+    /// items for as long as that clock was ahead. A record without items blocks nothing, and keeps its token until it is due.
+    /// </summary>
+    public bool IsOverdue(TransactionRecord record) => record.Due - rows.NowSeconds is var left
+        && (left < 0 || (!record.Items.IsEmpty && left > 4 * services.Timeouts.LongestWrite.TotalSeconds));
+
     /// <summary>Resolves a row's write intent if its transaction is decided or overdue. Returns false if it is in progress.</summary>
     public async Task<bool> TryClearAsync(DynamoTable table, ItemRow row)
     {
@@ -38,7 +45,7 @@ internal sealed class ItemIntents(ExecutionServices services, ItemTables tables,
     {
         var record = await FindAsync(records, name, attempt);
         return record is not { State: TransactionState.Pending } ? record?.HasCommitted == true
-            : record.Due >= rows.NowSeconds ? null
+            : !IsOverdue(record) ? null
             : (await DecideAsync(records, record, TransactionState.Aborted))?.HasCommitted == true;
     }
 
@@ -64,7 +71,7 @@ internal sealed class ItemIntents(ExecutionServices services, ItemTables tables,
             {
                 return record.HasCommitted && intent.Writes ? intent.Item : row.Stored.Item;
             }
-            else if (waited > services.Timeouts.Write || record.Due < rows.NowSeconds)
+            else if (waited > services.Timeouts.Write || IsOverdue(record))
             {
                 await DecideAsync(records, record, TransactionState.Aborted);
             }

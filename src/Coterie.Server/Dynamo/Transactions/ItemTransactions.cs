@@ -109,7 +109,7 @@ internal sealed class ItemTransactions(ExecutionServices services, ItemTables ta
     {
         for (var attempt = 0; attempt < ItemIntents.ConflictsMax; attempt++)
         {
-            var (now, earlier) = (rows.NowSeconds, (TransactionRecord?)null);
+            TransactionRecord? earlier = null;
             await writer.ChangeAsync(
                 records,
                 TransactionRecord.KeyOf(records, record.Name),
@@ -120,7 +120,8 @@ internal sealed class ItemTransactions(ExecutionServices services, ItemTables ta
                 return true;
             }
 
-            var isOver = earlier.State == TransactionState.Aborted || (earlier.State != TransactionState.Committed && earlier.Due < now);
+            var isOver = earlier.State == TransactionState.Aborted
+                || (earlier.State != TransactionState.Committed && intents.IsOverdue(earlier));
             if (isOver)
             {
                 await intents.EndAsync(records, earlier);
