@@ -13,6 +13,7 @@ using Coterie.Coordinator.RaftGroups;
 using Coterie.Dynamo.Tables;
 using Coterie.Model.Metadata;
 using Coterie.Repair;
+using Coterie.Replica;
 using Coterie.Replica.Indexes;
 using Coterie.Replica.Outliers;
 using Coterie.Replica.RaftGroups;
@@ -117,6 +118,8 @@ public sealed record NodeOptions
 
     /// <summary>The memory for the keys of feeds' pending rows. Rows beyond it are found by a scan.</summary>
     public long FeedOutboxBytes { get; init; } = 64L * 1024 * 1024;
+
+    public StepSizes Steps { get; init; } = StepSizes.Default;
 
     public MerkleLeavesOptions Leaves { get; init; } = new();
 

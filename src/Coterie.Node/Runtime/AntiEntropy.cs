@@ -33,10 +33,12 @@ internal sealed class AntiEntropy : IAsyncDisposable
         var clientsFirst = new ClientsFirst(node.Time, () => node.Counters.Replica.Served);
         _hasher = new LeafHasher(node.Engine, node.Writer, node.Leaves, tables, node.Time, counters, node.CreateLogger<LeafHasher>());
         var answers = new MerkleHandler(
-            node.Engine, node.Leaves, _hasher, tables, node.Time, clientsFirst, counters, node.CreateLogger<MerkleHandler>());
+            node.Engine, node.Leaves, _hasher, tables, node.Time, clientsFirst, counters, node.CreateLogger<MerkleHandler>(),
+            node.Options.Steps);
         messenger.Register(
             answers, Verb.TreeHash, Verb.TreeSplit, Verb.RowDigests, Verb.RowDifference, Verb.RowRecheck, Verb.RowFetch, Verb.RowScan);
-        _sweep = new LeafSweep(new Sweeper(node.Engine, node.Writer, node.Leaves, horizons), node.Leaves, counters);
+        var sweeper = new Sweeper(node.Engine, node.Writer, node.Leaves, horizons) { Steps = node.Options.Steps };
+        _sweep = new LeafSweep(sweeper, node.Leaves, counters);
         Sweeps = new Sweeps(_sweep, node.Time, node.CreateLogger<Sweeps>());
         _timedSweeps = new TimedSweeps(horizons, Sweeps, node.Time, cluster.Liveness, node.CreateLogger<TimedSweeps>());
         HeldSweeps = new HeldSweeps(cluster.Context, horizons.Index, node.Leaves.Survey, node.ClockSkewMax);

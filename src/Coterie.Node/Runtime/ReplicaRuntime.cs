@@ -53,9 +53,13 @@ internal sealed class ReplicaRuntime : IAsyncDisposable
         cluster.Messenger.Register(Backlog, Verb.Backlog);
         cluster.Messenger.Register(Relays, Verb.Relay);
         cluster.Messenger.Register(new WaitQueueHandler(node.Time, cluster.Context.Distances), Verb.WaitQueueJoin, Verb.WaitQueueLeave);
-        var writes = new IndexWrites(node.Engine, _tables);
-        Indexes = new IndexMaintainer(node.Engine, node.Writer, _tables, writes, node.Time, node.Options.Indexes, node.CreateLogger<IndexMaintainer>());
-        DroppedColumns = new DroppedColumns(node.Engine, node.Writer, _tables, node.Time, node.CreateLogger<DroppedColumns>());
+        var (writes, steps) = (new IndexWrites(node.Engine, _tables), node.Options.Steps);
+        Indexes = new IndexMaintainer(
+            node.Engine, node.Writer, _tables, writes, node.Time, node.Options.Indexes, node.CreateLogger<IndexMaintainer>(), steps);
+        DroppedColumns = new DroppedColumns(node.Engine, node.Writer, _tables, node.Time, node.CreateLogger<DroppedColumns>())
+        {
+            Steps = steps,
+        };
         var replica = new ReplicaContext(_tables, deletes.Index, Outliers, node.Counters.Replica, node.Time);
         RegisterMutations(replica);
         RegisterHints();
@@ -63,7 +67,7 @@ internal sealed class ReplicaRuntime : IAsyncDisposable
         var groupTables = new GroupTables(cluster.Metadata, cluster.Maps);
         var closed = new ClosedGroups(groupTables);
         var guards = new ReadGuards(closed, Indexes, PendingProposals);
-        var reads = new ReadHandler(replica, guards, node.Engine, node.Rows, node.Notes, node.CreateLogger<ReadHandler>());
+        var reads = new ReadHandler(replica, guards, node.Engine, node.Rows, node.Notes, node.CreateLogger<ReadHandler>()) { Steps = steps };
         cluster.Messenger.Register(reads, Verb.Read, Verb.ReadMany);
         _snapshots = reads.Snapshots;
         cluster.Messenger.Register(_snapshots, Verb.ReadRelease);
@@ -233,7 +237,10 @@ internal sealed class ReplicaRuntime : IAsyncDisposable
 
     private void RegisterHints()
     {
-        var hints = new HintHandler(_node.Engine, _node.Writer, _cluster.Self, _node.Counters.Replica, _node.CreateLogger<HintHandler>());
+        var hints = new HintHandler(_node.Engine, _node.Writer, _cluster.Self, _node.Counters.Replica, _node.CreateLogger<HintHandler>())
+        {
+            Steps = _node.Options.Steps,
+        };
         _cluster.Messenger.Register(hints, Verb.HintStore, Verb.HintRead, Verb.HintForget);
     }
 
@@ -274,7 +281,10 @@ internal sealed class ReplicaRuntime : IAsyncDisposable
         _cluster.Messenger.Register(new RaftHandler(members, counters, _node.CreateLogger<RaftHandler>()), Verb.Raft);
         var leaders = new LeaderHandler(members, _tables, _node.Time, counters, Outliers, _node.CreateLogger<LeaderHandler>());
         _cluster.Messenger.Register(leaders, Verb.LeaderWriteOnce, Verb.LeaderBarrier, Verb.LeaderCompareAndSetOnce, Verb.GroupProgress);
-        var restores = new RestoreHandler(members, groupTables, closed, _node.Engine, counters, _node.CreateLogger<RestoreHandler>());
+        var restores = new RestoreHandler(members, groupTables, closed, _node.Engine, counters, _node.CreateLogger<RestoreHandler>())
+        {
+            Steps = _node.Options.Steps,
+        };
         _cluster.Messenger.Register(restores, Verb.GroupRows, Verb.GroupTerm);
         var rounds = new RoundHandler(members, groupTables, _node.Engine, counters, _node.CreateLogger<RoundHandler>());
         _cluster.Messenger.Register(rounds, Verb.GroupRoundBegin, Verb.GroupRoundMark, Verb.GroupRoundEnd);

@@ -18,8 +18,6 @@ namespace Coterie.Replica.Deletes;
 /// are skipped, since their rows change only through the Raft log.</remarks>
 public sealed class DroppedColumns(IStorageEngine engine, IStorageWriter writer, LiveTables tables, TimeProvider time, ILogger<DroppedColumns> logger) : BackgroundLoop
 {
-    private const int RowsPerStep = 1_024;
-
     /// <summary>The delay between dropping a column and the first pass, long enough for every node to learn of the drop.</summary>
     private static readonly TimeSpan Grace = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan Again = TimeSpan.FromDays(1);
@@ -52,6 +50,8 @@ public sealed class DroppedColumns(IStorageEngine engine, IStorageWriter writer,
             }
         }
     }
+
+    public StepSizes Steps { get; init; } = StepSizes.Default;
 
     protected override async Task RunAsync()
     {
@@ -111,7 +111,7 @@ public sealed class DroppedColumns(IStorageEngine engine, IStorageWriter writer,
         using var cursor = engine.Scan(StorageArea.Data, from, KeyRange.Of(table.StorageId).Upper, reverse: false);
         while (cursor.MoveNext())
         {
-            if (read++ == RowsPerStep)
+            if (read++ == Steps.DroppedColumnRows)
             {
                 return new Step(rows, now, cursor.Key.ToArray());
             }

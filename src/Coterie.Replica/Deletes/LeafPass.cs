@@ -16,10 +16,11 @@ internal sealed record PassedLeaf(LeafView View, KeyRange Part, bool IsWhole, bo
 
 /// <summary>Reads consecutive Merkle tree leaves and finds what to sweep in each. Uses one cursor for all the leaves, since most rows are not swept. May block
 /// on the disk.</summary>
-internal sealed class LeafPass(IStorageEngine engine, MerkleLeaves leaves, PurgeLimit limit)
+/// <param name="rowsMax">
+/// A pass ends after the leaf in which it reaches this limit or BytesMax. A leaf that reaches a limit by itself is too large for a pass.
+/// </param>
+internal sealed class LeafPass(IStorageEngine engine, MerkleLeaves leaves, PurgeLimit limit, int rowsMax)
 {
-    /// <summary>A pass ends after the leaf in which it reaches this limit or BytesMax. A leaf that reaches a limit by itself is too large for a pass.</summary>
-    private const int RowsMax = 16_384;
     private const int BytesMax = 1024 * 1024;
 
     private readonly PartitionDeletions _deletions = new(engine, limit);
@@ -41,7 +42,7 @@ internal sealed class LeafPass(IStorageEngine engine, MerkleLeaves leaves, Purge
         var passed = new List<PassedLeaf>(views.Count);
         var isAtEntry = cursor.MoveNext();
         var (rows, bytes) = (0L, 0);
-        while (passed.Count < views.Count && rows < RowsMax && bytes < BytesMax)
+        while (passed.Count < views.Count && rows < rowsMax && bytes < BytesMax)
         {
             var view = views[passed.Count];
             var part = range.Within(view.Start, view.End);
@@ -50,7 +51,7 @@ internal sealed class LeafPass(IStorageEngine engine, MerkleLeaves leaves, Purge
             var reading = new SweepReading(_deletions, limit, isOfPartition: false, remainder);
             isAtEntry = isAtEntry && MoveTo(cursor, part.Lower) && Read(cursor, part.Upper, reading);
             (rows, bytes) = (rows + reading.Read, bytes + reading.Bytes);
-            var isRead = reading.Read < RowsMax && reading.Bytes < BytesMax;
+            var isRead = reading.Read < rowsMax && reading.Bytes < BytesMax;
             if (isWhole && reading.Partitions.Count == 0)
             {
                 remainder?.OldestLeft = reading.OldestLeft;
@@ -79,7 +80,7 @@ internal sealed class LeafPass(IStorageEngine engine, MerkleLeaves leaves, Purge
     private bool Read(IStorageCursor cursor, byte[] upper, SweepReading reading)
     {
         var isAtEntry = true;
-        while (isAtEntry && reading.Read < RowsMax && reading.Bytes < BytesMax)
+        while (isAtEntry && reading.Read < rowsMax && reading.Bytes < BytesMax)
         {
             var key = cursor.Key;
             if (key.SequenceCompareTo(upper) >= 0)

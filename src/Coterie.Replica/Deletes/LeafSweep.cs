@@ -14,8 +14,6 @@ namespace Coterie.Replica.Deletes;
 /// </summary>
 public sealed class LeafSweep(Sweeper sweeper, MerkleLeaves leaves, MerkleCounters counters)
 {
-    private const int LeavesPerPass = 64;
-
     internal SweepRule RuleOf(StorageId table, ReplicaGroup group) => sweeper.RuleOf(table, group);
 
     /// <summary>The first leaves of the range that may hold something older than the horizon.</summary>
@@ -33,7 +31,7 @@ public sealed class LeafSweep(Sweeper sweeper, MerkleLeaves leaves, MerkleCounte
             while (next is not null && rule.Limit is { } known)
             {
                 cancellationToken.ThrowIfCancellationRequested();
-                var views = Unswept(range with { Lower = next }, known.Horizon, LeavesPerPass);
+                var views = Unswept(range with { Lower = next }, known.Horizon, sweeper.Steps.SweptLeaves);
                 if (views.Count == 0)
                 {
                     break;

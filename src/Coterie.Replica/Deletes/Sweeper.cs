@@ -26,11 +26,12 @@ public readonly record struct SweepResult(long Swept, long Read, bool IsDone, lo
 /// </remarks>
 public sealed class Sweeper(IStorageEngine engine, IStorageWriter writer, MerkleLeaves leaves, Horizons horizons)
 {
-    private const int EntriesPerStep = 512;
     private const int BytesPerStep = 1024 * 1024;
 
     /// <summary>The most attempts per step. Under concurrent writes, an attempt sweeps only the few entries that the writer loop checks again.</summary>
     private const int TriesMax = 8;
+
+    public StepSizes Steps { get; init; } = StepSizes.Default;
 
     /// <summary>Sweeps from <paramref name="lower"/> to <paramref name="upper"/> (exclusive), up to the group's horizon.</summary>
     /// <exception cref="IOException">The horizon could not be made durable: nothing was swept.</exception>
@@ -84,7 +85,7 @@ public sealed class Sweeper(IStorageEngine engine, IStorageWriter writer, Merkle
 
     /// <summary>Reads several leaves of the range in one pass. Returns null if the I/O pool is full.</summary>
     internal Task<List<PassedLeaf>>? TryPass(PurgeLimit limit, KeyRange range, IReadOnlyList<LeafView> views) =>
-        StorageWork<List<PassedLeaf>>.TryRun(engine, () => new LeafPass(engine, leaves, limit).Read(range, views));
+        StorageWork<List<PassedLeaf>>.TryRun(engine, () => new LeafPass(engine, leaves, limit, Steps.SweptPassEntries).Read(range, views));
 
     /// <summary>Queues the write of a leaf's swept rows. Returns null if the writer's queue is full.</summary>
     internal SweepWrite? TryWrite(PassedLeaf leaf, SweepScope scope)
@@ -231,7 +232,7 @@ public sealed class Sweeper(IStorageEngine engine, IStorageWriter writer, Merkle
         byte[]? next = null;
         while (next is null && cursor.MoveNext())
         {
-            if (reading.Read == EntriesPerStep || reading.Bytes >= BytesPerStep || reading.Entries.Count + reading.Partitions.Count >= entriesMax)
+            if (reading.Read == Steps.SweptEntries || reading.Bytes >= BytesPerStep || reading.Entries.Count + reading.Partitions.Count >= entriesMax)
             {
                 next = cursor.Key.ToArray();
             }

@@ -31,6 +31,8 @@ public sealed class HintHandler : IRequestHandler
         _pool = new BoundedPool<HintWrite>(Limits.ReplicaPooledMax, () => new HintWrite(_pool!.Return));
     }
 
+    public StepSizes Steps { get; init; } = StepSizes.Default;
+
     public void Handle(in Request request)
     {
         try
@@ -84,7 +86,7 @@ public sealed class HintHandler : IRequestHandler
     private void Read(in Request request)
     {
         var asked = HintReadRequest.Read(request.Body);
-        if (!_engine.TrySchedule(new HintReadWork(_engine, asked, request.Reply, _logger)))
+        if (!_engine.TrySchedule(new HintReadWork(_engine, asked, Steps.Hints, request.Reply, _logger)))
         {
             _counters.Overloaded.Increment();
             request.Reply.Send(ReplyStatus.Overloaded, []);

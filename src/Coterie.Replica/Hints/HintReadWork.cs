@@ -10,7 +10,7 @@ using Microsoft.Extensions.Logging;
 namespace Coterie.Replica.Hints;
 
 /// <summary>Reads hints on the I/O pool. This is rare, so the object is not pooled.</summary>
-internal sealed class HintReadWork(IStorageEngine engine, HintReadRequest asked, ReplyTo reply, ILogger logger) : IStorageWork
+internal sealed class HintReadWork(IStorageEngine engine, HintReadRequest asked, int countMax, ReplyTo reply, ILogger logger) : IStorageWork
 {
     public void Run()
     {
@@ -41,7 +41,7 @@ internal sealed class HintReadWork(IStorageEngine engine, HintReadRequest asked,
         try
         {
             using var cursor = engine.Scan(StorageArea.Hints, lower, upper, reverse: false);
-            while (hints.Count < Limits.HintChunkCountMax && bytes < Limits.HintChunkBytesMax && cursor.MoveNext())
+            while (hints.Count < countMax && bytes < Limits.HintChunkBytesMax && cursor.MoveNext())
             {
                 if (HintKey.TryReadHint(cursor.Key, out _, out var sequence))
                 {

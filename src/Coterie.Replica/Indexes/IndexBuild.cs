@@ -9,9 +9,8 @@ namespace Coterie.Replica.Indexes;
 /// Builds a secondary index from the rows that existed before it. Concurrent writes add their own entries. An entry built from a row that
 /// has just changed is stale: reads filter it out, and it is soon swept.
 /// </summary>
-internal sealed class IndexBuild(IStorageEngine engine, IStorageWriter writer)
+internal sealed class IndexBuild(IStorageEngine engine, IStorageWriter writer, int rowsPerStep)
 {
-    private const int RowsPerStep = 1_024;
     private const int BytesPerStep = 4 * 1024 * 1024;
 
     /// <summary>Indexes one batch of rows, starting at the given data key.</summary>
@@ -38,7 +37,7 @@ internal sealed class IndexBuild(IStorageEngine engine, IStorageWriter writer)
         using var cursor = engine.Scan(StorageArea.Data, from, MerkleLeaves.EndOfTable(index.Table.StorageId.Value), reverse: false);
         while (cursor.MoveNext())
         {
-            if (rows == RowsPerStep || bytes > BytesPerStep)
+            if (rows == rowsPerStep || bytes > BytesPerStep)
             {
                 return new Step(entries, cursor.Key.ToArray(), rows);
             }

@@ -31,11 +31,14 @@ public sealed class IndexMaintainer : BackgroundLoop
     private object? _known;
     private long _saidProgress;
 
-    public IndexMaintainer(IStorageEngine engine, IStorageWriter writer, LiveTables tables, IndexWrites writes, TimeProvider time, IndexOptions options, ILogger<IndexMaintainer> logger)
+    public IndexMaintainer(
+        IStorageEngine engine, IStorageWriter writer, LiveTables tables, IndexWrites writes, TimeProvider time, IndexOptions options,
+        ILogger<IndexMaintainer> logger, StepSizes? steps = null)
     {
+        steps ??= StepSizes.Default;
         (_engine, _writer, _tables, _writes, _time, _options, _logger) = (engine, writer, tables, writes, time, options, logger);
-        _build = new IndexBuild(engine, writer);
-        _sweep = new IndexSweep(engine, writer, writes, time);
+        _build = new IndexBuild(engine, writer, steps.IndexedRows);
+        _sweep = new IndexSweep(engine, writer, writes, time, steps.SweptIndexEntries);
         _records = IndexRecords.Read(engine);
     }
 

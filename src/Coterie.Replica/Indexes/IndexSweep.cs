@@ -13,9 +13,8 @@ namespace Coterie.Replica.Indexes;
 /// entries of one value are adjacent. So the sweep samples each block of entries, and checks the whole block if a sample is stale.</summary>
 /// <remarks>An entry may be written again between the check of its row and its removal, and the row could then never be found. So writes are watched from
 /// before the check, and the writer loop, which orders all writes, keeps any entry written since.</remarks>
-internal sealed class IndexSweep(IStorageEngine engine, IStorageWriter writer, IndexWrites writes, TimeProvider time)
+internal sealed class IndexSweep(IStorageEngine engine, IStorageWriter writer, IndexWrites writes, TimeProvider time, int entriesPerStep)
 {
-    private const int EntriesPerStep = 4_096;
     private const int EntriesPerBlock = 64;
 
     /// <summary>One in this many entries is sampled.</summary>
@@ -67,11 +66,11 @@ internal sealed class IndexSweep(IStorageEngine engine, IStorageWriter writer, I
         {
             crowd.Add((cursor.Key.ToArray(), BinaryPrimitives.ReadInt32BigEndian(cursor.Value)));
             entries++;
-            if (crowd.Count == EntriesPerBlock)
+            if (crowd.Count == EntriesPerBlock || entries == entriesPerStep)
             {
                 look.AddStale(crowd, stale);
                 crowd.Clear();
-                if (entries >= EntriesPerStep)
+                if (entries == entriesPerStep)
                 {
                     return new Step(stale, [.. cursor.Key, 0], entries);
                 }

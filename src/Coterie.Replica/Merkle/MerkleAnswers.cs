@@ -11,12 +11,10 @@ namespace Coterie.Replica.Merkle;
 
 /// <summary>Computes replies to Merkle tree requests: range hashes, split points, row digests and rows. May block on the disk.</summary>
 /// <remarks>Recent writes are flagged, since they may not have reached the other replica yet.</remarks>
-internal sealed class MerkleAnswers(IStorageEngine engine, MerkleLeaves leaves)
+internal sealed class MerkleAnswers(IStorageEngine engine, MerkleLeaves leaves, StepSizes steps)
 {
     /// <summary>The most entries that one reply may read to compute hashes: a few leaves' worth.</summary>
     private const long HashedEntriesMax = 8_192;
-
-    private const int EntryListBytesMax = 512 * 1024;
 
     /// <summary>The leaves with an unknown hash in as many of the ranges as a budget of entries covers.</summary>
     public List<LeafView> UnknownLeaves(IReadOnlyList<KeyRange> ranges, long budget)
@@ -119,7 +117,7 @@ internal sealed class MerkleAnswers(IStorageEngine engine, MerkleLeaves leaves)
     public RowSummaries Digests(in TreeRequestHead head, KeyRange range)
     {
         var rowsRead = 0L;
-        var rows = Summaries(head, range, Limits.TreeRowsMax, out var cutAt, ref rowsRead);
+        var rows = Summaries(head, range, steps.SummarizedRows, out var cutAt, ref rowsRead);
         return cutAt is null
             ? new RowSummaries(null, rows.ConvertAll(static row => row.Summary), rowsRead)
             : new RowSummaries(cutAt, [], rowsRead);
@@ -145,7 +143,7 @@ internal sealed class MerkleAnswers(IStorageEngine engine, MerkleLeaves leaves)
     {
         var rowsRead = 0L;
         var digests = request.Digests;
-        var rows = Summaries(request.Head, request.Range, Limits.TreeRowsMax, out var cutAt, ref rowsRead);
+        var rows = Summaries(request.Head, request.Range, steps.SummarizedRows, out var cutAt, ref rowsRead);
         if (cutAt is not null)
         {
             return new RowDifference([], new RowSummaries(cutAt, [], rowsRead));
@@ -181,7 +179,7 @@ internal sealed class MerkleAnswers(IStorageEngine engine, MerkleLeaves leaves)
         var value = new ArrayBufferWriter<byte>();
         for (var i = 0; i < keys.Count; i++)
         {
-            if (bytes >= EntryListBytesMax)
+            if (bytes >= steps.CopiedBytes)
             {
                 return i;
             }
@@ -205,7 +203,7 @@ internal sealed class MerkleAnswers(IStorageEngine engine, MerkleLeaves leaves)
         using var cursor = StoredRows.ScanOnce(engine, range.Lower, range.Upper);
         while (cursor.MoveNext())
         {
-            if (bytes >= EntryListBytesMax)
+            if (bytes >= steps.CopiedBytes)
             {
                 return cursor.Key.ToArray();
             }

@@ -13,9 +13,9 @@ namespace Coterie.Replica.Merkle;
 /// <summary>Handles the Merkle tree requests by which replicas compare their data. Reads use the I/O pool and yield to clients.</summary>
 public sealed class MerkleHandler(
     IStorageEngine engine, MerkleLeaves leaves, LeafHasher hasher, LiveTables tables, TimeProvider time, ClientsFirst clientsFirst,
-    MerkleCounters counters, ILogger<MerkleHandler> logger) : IRequestHandler
+    MerkleCounters counters, ILogger<MerkleHandler> logger, StepSizes? steps = null) : IRequestHandler
 {
-    private readonly MerkleAnswers _answers = new MerkleAnswers(engine, leaves);
+    private readonly MerkleAnswers _answers = new(engine, leaves, steps ?? StepSizes.Default);
 
     /// <summary>The most entries that one request for hashes makes the node rehash. Later requests profit from the stored hashes.</summary>
     internal long RehashedMax { get; init; } = 128 * 1024;

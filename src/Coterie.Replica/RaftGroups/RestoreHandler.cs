@@ -12,7 +12,7 @@ namespace Coterie.Replica.RaftGroups.Restore;
 /// <summary>Serves Raft members that are behind the compacted log or lost their disks: pages of rows, and this member's term.</summary>
 public sealed class RestoreHandler(GroupMembers members, GroupTables tables, ClosedGroups closed, IStorageEngine engine, ReplicaCounters counters, ILogger<RestoreHandler> logger) : IRequestHandler
 {
-    private const int PageBytesMax = 512 * 1024;
+    public StepSizes Steps { get; init; } = StepSizes.Default;
 
     public void Handle(in Request request)
     {
@@ -109,7 +109,7 @@ public sealed class RestoreHandler(GroupMembers members, GroupTables tables, Clo
             using var cursor = engine.Scan(StorageArea.Data, lower, range.Upper, reverse: false);
             while (cursor.MoveNext())
             {
-                if (entries.WrittenCount >= PageBytesMax)
+                if (entries.WrittenCount >= Steps.CopiedBytes)
                 {
                     return cursor.Key.ToArray();
                 }

@@ -17,7 +17,7 @@ namespace Coterie.Replica.Reads;
 /// Invariant: replicas with equal states and horizons produce equal bytes, whatever shadowed data they store or have swept. Only the limit
 /// on scanned entries can break this, which costs a comparison of rows, not a wrong answer.
 /// </remarks>
-internal sealed class Page : IRowSelector
+internal sealed class Page(int scannedMax) : IRowSelector
 {
     private readonly PooledBuffer _response = new();
     private readonly PooledBuffer _partitionKey = new();
@@ -74,7 +74,7 @@ internal sealed class Page : IRowSelector
     public int PassedOver => _dead;
 
     /// <summary>True if the page has reached a limit, and must stop at the last entry.</summary>
-    public bool IsFull => _live >= _limit || _scanned >= Limits.PageScannedEntriesMax || _response.Length >= Limits.PageBytesMax;
+    public bool IsFull => _live >= _limit || _scanned >= scannedMax || _response.Length >= Limits.PageBytesMax;
 
     /// <param name="isBrief">True to leave out dead rows and represent them by a hash.</param>
     /// <param name="tester">The row filter; rows that fail it are treated as absent. Null to keep all rows.</param>

@@ -49,6 +49,8 @@ public sealed class ReadHandler : IRequestHandler
         HeapRoom.ReleaseWhenShort(this, _pool.Clear);
     }
 
+    public StepSizes Steps { get; init; } = StepSizes.Default;
+
     /// <summary>The storage writer must notify this of every batch.</summary>
     public MultiEntryWrites Writes { get; } = new();
 

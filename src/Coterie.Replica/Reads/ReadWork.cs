@@ -14,7 +14,7 @@ namespace Coterie.Replica.Reads;
 internal sealed class ReadWork(ReadHandler owner, IStorageEngine engine, ReadSource source, LiveTables tables, IndexMaintainer indexes)
     : IStorageWork, IProposalWaiter
 {
-    private readonly ReplicaRead _read = new(source, tables, indexes);
+    private readonly ReplicaRead _read = new(source, tables, indexes, owner.Steps);
     private readonly PooledBuffer _body = new();
     private readonly PooledBuffer _digest = new();
     private ReplyTo _reply;

@@ -9,7 +9,7 @@ namespace Coterie.Replica.Reads;
 /// <summary>Executes a read command, for one partition or a token range, into a page. Reused, for one read at a time.</summary>
 internal sealed class ReplicaRead
 {
-    private readonly Page _page = new();
+    private readonly Page _page;
     private readonly SliceSet _slices = new();
     private readonly PartitionReader _partitions;
     private readonly TokenRangeReader _tokenRanges;
@@ -17,8 +17,9 @@ internal sealed class ReplicaRead
     private readonly LiveTables _tables;
 
     /// <param name="indexes">Null to scan the table even if an index could answer.</param>
-    public ReplicaRead(ReadSource source, LiveTables tables, IndexMaintainer? indexes)
+    public ReplicaRead(ReadSource source, LiveTables tables, IndexMaintainer? indexes, StepSizes? steps = null)
     {
+        _page = new Page((steps ?? StepSizes.Default).ReadEntries);
         _tables = tables;
         _indexes = indexes is null ? null : new IndexReader(source, _page, _slices, indexes);
         _partitions = new PartitionReader(source, _page, _slices);
