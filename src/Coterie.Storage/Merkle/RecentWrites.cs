@@ -25,7 +25,7 @@ internal sealed class RecentWrites
         _window = window;
         _max = max;
         _turned = time.GetTimestamp();
-        var words = (int)(BitOperations.RoundUpToPowerOf2((uint)max * BitsPerKey) / 64);
+        var words = (int)Math.Max(1, BitOperations.RoundUpToPowerOf2((uint)max * BitsPerKey) / 64);
         _current = new Period(words);
         _previous = new Period(words);
     }

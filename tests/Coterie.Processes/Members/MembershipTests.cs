@@ -140,7 +140,6 @@ public sealed class MembershipTests : IDisposable
 
     /// <summary>Two of three nodes are lost. The survivor is not a majority, so no node can join until it takes over.</summary>
     [Fact]
-    [Long]
     public async Task The_last_of_three_nodes_takes_over_and_others_join()
     {
         var nodes = NodeConfiguration.Growing(_directory.Path, first: 3, joining: 2);

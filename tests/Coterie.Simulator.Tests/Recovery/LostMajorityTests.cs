@@ -40,7 +40,6 @@ public sealed class LostMajorityTests
     });
 
     [Fact]
-    [Long]
     public void Without_the_command_only_the_metadata_recovers() => Run(static script =>
     {
         script.Empty(1, 2);
@@ -50,7 +49,6 @@ public sealed class LostMajorityTests
     });
 
     [Fact]
-    [Long]
     public void A_disk_that_is_found_again_and_accepted_gives_a_takeover_its_writes() => Run(static script =>
     {
         var node = script.Cluster.Nodes[1];
@@ -69,7 +67,6 @@ public sealed class LostMajorityTests
     });
 
     [Fact]
-    [Long]
     public void A_takeover_that_only_an_emptied_voter_has_learned_reaches_the_others() => Run(static script =>
     {
         script.Empty(1, 2);
@@ -88,7 +85,6 @@ public sealed class LostMajorityTests
     });
 
     [Fact]
-    [Long]
     public void A_lagging_survivor_loses_only_what_it_had_not_received() => Run(ShortLogs, 3, static script =>
     {
         script.CutOff(script.Cluster.Nodes[0]);
@@ -118,7 +114,6 @@ public sealed class LostMajorityTests
     });
 
     [Theory]
-    [Long]
     [InlineData(5, 2)]
     [InlineData(7, 3)]
     public void Only_groups_without_a_majority_restart(int nodes, int lost) => Run(nodes, 3, script =>
@@ -139,7 +134,6 @@ public sealed class LostMajorityTests
     });
 
     [Theory]
-    [Long]
     [InlineData(false)]
     [InlineData(true)]
     public void The_survivor_continues_without_members_that_are_gone_and_others_join(bool isOneEmptied) => Run(script =>
@@ -166,7 +160,6 @@ public sealed class LostMajorityTests
     });
 
     [Fact]
-    [Long]
     public void Groups_of_a_removed_node_that_had_their_only_copy_restart_empty() => Run(3, 1, static script =>
     {
         var (cluster, dead) = (script.Cluster, script.Cluster.Nodes[2]);
@@ -180,7 +173,6 @@ public sealed class LostMajorityTests
     });
 
     [Fact]
-    [Long]
     public void A_survivor_that_was_fetching_its_rows_is_reported_as_no_copy() => Run(ShortLogs, 3, static script =>
     {
         var survivor = script.Cluster.Nodes[0];
@@ -199,7 +191,6 @@ public sealed class LostMajorityTests
     });
 
     [Fact]
-    [Long]
     public void A_takeover_survives_crashes_at_any_moment_and_a_second_operator() => Run(ShortLogs, 3, static script =>
     {
         var (cluster, random) = (script.Cluster, script.Cluster.Simulation.RandomStream("crashes"));
@@ -229,7 +220,6 @@ public sealed class LostMajorityTests
     });
 
     [Fact]
-    [Long]
     public void A_source_that_loses_its_disk_too_does_not_restart_the_group_unasked() => Run(static script =>
     {
         script.Empty(1, 2);
@@ -244,7 +234,6 @@ public sealed class LostMajorityTests
     });
 
     [Theory]
-    [Long]
     [InlineData("ranges")]
     [InlineData("split")]
     [InlineData("members")]
@@ -265,7 +254,6 @@ public sealed class LostMajorityTests
     });
 
     [Fact]
-    [Long]
     public void Emptied_members_at_new_addresses_take_part() => Run(ShortLogs with { HasNames = true }, 3, static script =>
     {
         var old = script.Cluster.Nodes.Skip(1).ToList();
@@ -277,7 +265,6 @@ public sealed class LostMajorityTests
     });
 
     [Fact]
-    [Long]
     public void Rows_without_a_copy_are_named_after_new_addresses_have_fenced_the_old_disks() => Run(
         ShortLogs with { HasNames = true },
         copies: 3,
@@ -296,7 +283,6 @@ public sealed class LostMajorityTests
         });
 
     [Fact]
-    [Long]
     public void A_confirmation_does_not_cover_a_disk_that_is_lost_after_the_report() => Run(static script =>
     {
         script.Empty(1, 2);
@@ -310,7 +296,6 @@ public sealed class LostMajorityTests
     });
 
     [Fact]
-    [Long]
     public void Members_that_all_lost_their_unsynced_writes_continue_from_their_logs() => Run(
         new SimulatedClusterOptions
         {

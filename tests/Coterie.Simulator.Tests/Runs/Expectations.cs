@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Coterie.Simulator.Faults;
 using Coterie.Simulator.Runs;
 using Coterie.Simulator.Swarm;
 
@@ -10,27 +11,19 @@ internal static class Expectations
     /// <summary>The seeds that have passed in this process. A run is deterministic, so the mistakes planted in it can share one run without them.</summary>
     private static readonly ConcurrentDictionary<(ClusterRun Run, ulong Seed), bool> Passed = [];
 
-    /// <summary>Asserts that no seed finds a violation, and that the seeds together hit every listed probe.</summary>
+    /// <summary>
+    /// Asserts that no seed finds a violation, and that the run's faults happen. The first two tiers run seed 1, and further seeds until
+    /// each fault has happened that the run stresses, or that is listed as a situation. The long tier runs all seeds, and needs all
+    /// listed situations.
+    /// </summary>
     /// <param name="run">The simulation to run for each seed.</param>
-    /// <param name="seeds">The number of seeds in the long tier.</param>
-    /// <param name="situations">The names of the probes. They are checked only if all seeds ran. In the long tier, all seeds must run.</param>
-    public static void MustHold(this ClusterRun run, int seeds, params string[] situations)
-    {
-        var campaign = new Campaign();
-        var allRan = Seeds.Run(seeds, seed =>
-        {
-            var report = run.Run(seed);
-            campaign.Add(report);
-            Passed[(run, seed)] = report.Wrong is null;
-            return report.ThrowIfWrong();
-        });
-        TestContext.Current.TestOutputHelper?.WriteLine(campaign.Describe());
-        if (allRan || Tier.IsLong)
-        {
-            Assert.True(allRan, "the long tier needs all seeds: unset COTERIE_SEED and COTERIE_SEEDS");
-            Assert.DoesNotContain(situations, situation => campaign.Probes[situation] == 0);
-        }
-    }
+    /// <param name="seeds">The number of seeds in the long tier, and the most in the others.</param>
+    /// <param name="situations">The names of probes. Those of faults begin with "fault: ".</param>
+    public static void MustHold(this ClusterRun run, int seeds, params string[] situations) =>
+        MustHold(run, Tier.Count(1, seeds), seeds, situations);
+
+    /// <summary>The same, but all seeds run in every tier, and so all situations are needed.</summary>
+    public static void MustHoldInAll(this ClusterRun run, int seeds, params string[] situations) => MustHold(run, seeds, seeds, situations);
 
     /// <summary>Asserts that every request succeeds in each seed of a run without faults.</summary>
     public static void MustSucceed(this ClusterRun run, int seeds, int requestsMin) => Seeds.Run(seeds, seed =>
@@ -42,7 +35,10 @@ internal static class Expectations
         return report.Simulation;
     });
 
-    /// <summary>Asserts that some seed fails with the mistake and passes without it. The long tier also runs all earlier seeds without it.</summary>
+    /// <summary>
+    /// Asserts that some seed fails with the mistake and passes without it. The long tier also runs all earlier seeds without it. The
+    /// integration tier runs only <see cref="Rotation">a share</see> of these tests.
+    /// </summary>
     /// <param name="mistaken">The run with the mistake.</param>
     /// <param name="asItShouldBe">The same run without the mistake.</param>
     /// <param name="seedsMax">The number of seeds within which the mistake must be found.</param>
@@ -54,8 +50,33 @@ internal static class Expectations
     public static void MustBeFound(this SwarmRun mistaken, Enum[] traits, int seedsMax, params string[] because) =>
         MustBeFound(mistaken, new SwarmRun(), seed => new SwarmPlan(seed).HasAll(traits), seedsMax, because);
 
+    private static void MustHold(ClusterRun run, int seedsMin, int seedsMax, string[] situations)
+    {
+        var (campaign, stressed) = (new Campaign(), new ConcurrentDictionary<FaultKind, bool>());
+        var wanted = seedsMin == seedsMax ? situations : Array.FindAll(situations, static name => name.StartsWith("fault: ", StringComparison.Ordinal));
+        var areUsual = Seeds.Run(seedsMin, seedsMax, isEnough: () => Missing().Count == 0, run: seed =>
+        {
+            var report = run.Run(seed);
+            campaign.Add(report);
+            foreach (var (kind, wasInjected) in report.Stressed)
+            {
+                stressed.AddOrUpdate(kind, wasInjected, (_, earlier) => earlier || wasInjected);
+            }
+
+            Passed[(run, seed)] = report.Wrong is null;
+            return report.ThrowIfWrong();
+        });
+        TestContext.Current.TestOutputHelper?.WriteLine(campaign.Describe());
+        Assert.True(areUsual || !Tier.IsLong, "the long tier needs all seeds: unset COTERIE_SEED and COTERIE_SEEDS");
+        Assert.True(!areUsual || Missing().Count == 0, $"not in {seedsMax} seeds: {string.Join("; ", Missing())}");
+
+        List<string> Missing() =>
+            [.. wanted.Where(name => campaign.Probes[name] == 0), .. stressed.Where(static one => !one.Value).Select(static one => $"{one.Key}")];
+    }
+
     private static void MustBeFound(ClusterRun mistaken, ClusterRun asItShouldBe, Func<ulong, bool> isTried, int seedsMax, string[] because)
     {
+        Rotation.SkipUnlessDue();
         string? wrong = null;
         var seed = KnownSeeds.Find(seedsMax, seed =>
         {

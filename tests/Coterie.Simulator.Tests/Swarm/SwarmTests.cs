@@ -5,10 +5,40 @@ namespace Coterie.Simulator.Tests.Swarm;
 
 public sealed class SwarmTests
 {
+    private const string NoData = "it stores, moves and removes no data";
+
+    /// <summary>The metadata changes, table options and kinds of table that the swarm does not use, each with the reason.</summary>
+    private static readonly Dictionary<string, string> Excused = new()
+    {
+        ["metadata change: CreateRole"] = NoData,
+        ["metadata change: AlterRole"] = NoData,
+        ["metadata change: DropRole"] = NoData,
+        ["metadata change: ChangeMembership"] = NoData,
+        ["metadata change: ChangePermissions"] = NoData,
+        ["metadata change: MadeBy"] = NoData,
+        ["metadata change: AddAccessKey"] = NoData,
+        ["metadata change: RevokeAccessKey"] = NoData,
+        ["metadata change: ResetFloors"] = "an operator gives up the guarantee for deletes with it, after most clocks were wrong",
+        ["table option: Comment"] = NoData,
+        ["table option: Extra"] = "these options are accepted and ignored",
+    };
+
     [Fact]
     [Quick]
     public void The_workloads_that_a_seed_chooses_keep_their_guarantees_on_one_cluster() =>
-        new SwarmRun().MustHold(60, "fault: reverted", "old store set aside", "fault: joined", "fault: asked", "fault: isolated");
+        Seeds.Run(1, static seed => new SwarmRun().Run(seed).ThrowIfWrong());
+
+    [Fact]
+    public void Sixty_seeds_hold_and_use_every_metadata_change_table_option_and_kind_of_table() => new SwarmRun().MustHoldInAll(
+        60,
+        [
+            .. MetadataUse.All.Except(Excused.Keys),
+            "old store set aside", "stored data has filled a disk", "a backup was restored", "dropped table restored", "fault: downgraded",
+        ]);
+
+    [Fact]
+    [Quick]
+    public void Only_what_exists_is_excused() => Assert.Empty(Excused.Keys.Except(MetadataUse.All));
 
     [Fact]
     public void Old_disks_and_rollbacks_keep_their_rules_amid_faults() => new SwarmRun { IsPastOnly = true }.MustHold(

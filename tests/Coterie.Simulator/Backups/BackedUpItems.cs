@@ -14,7 +14,7 @@ internal sealed class BackedUpItems
     private readonly KeyHistory _history;
     private readonly bool _hasTransactions;
 
-    public BackedUpItems(SimulatedCluster cluster, TimeSpan limit)
+    public BackedUpItems(SimulatedCluster cluster, TimeSpan thinkTime, TimeSpan limit)
     {
         _random = cluster.Simulation.RandomStream("backed up items");
 
@@ -24,8 +24,7 @@ internal sealed class BackedUpItems
         Clients = new DynamoClients(cluster, _random, count: 1);
         Clients.Insist("CreateTable", CreateTable(mode, hasIndexes: false), limit, allowed: "ResourceInUseException");
         cluster.AwaitPaxos(limit);
-        Clients.Start(
-            client => _history.ChangeAsync(_random, (key, value) => SendAsync(client, key, value)), TimeSpan.FromMilliseconds(300));
+        Clients.Start(client => _history.ChangeAsync(_random, (key, value) => SendAsync(client, key, value)), thinkTime);
     }
 
     public DynamoClients Clients { get; }

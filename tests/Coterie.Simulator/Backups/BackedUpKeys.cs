@@ -21,7 +21,7 @@ internal sealed class BackedUpKeys
     private readonly List<(BackedUpTable Table, KeyHistory History)> _tables;
     private readonly TimeSpan _began;
 
-    public BackedUpKeys(Simulation simulation, IReadOnlyList<IPEndPoint> nodes, Replication replication)
+    public BackedUpKeys(Simulation simulation, IReadOnlyList<IPEndPoint> nodes, Replication replication, TimeSpan thinkTime)
     {
         (_simulation, _random) = (simulation, simulation.RandomStream("backed up keys"));
         List<BackedUpTable> tables =
@@ -36,7 +36,7 @@ internal sealed class BackedUpKeys
             ],
             TimeSpan.FromSeconds(30));
         _began = simulation.Now;
-        Clients.Start(ChangeAsync, TimeSpan.FromMilliseconds(300));
+        Clients.Start(ChangeAsync, thinkTime);
     }
 
     /// <summary>How long after the start the last write to <see cref="BackedUpTable.Still"/> can be acknowledged.</summary>

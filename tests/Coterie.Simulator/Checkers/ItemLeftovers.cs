@@ -52,6 +52,8 @@ internal sealed class ItemLeftovers(SimulatedCluster cluster, DynamoClients clie
 
     public string? Hold() => Cells(Table).Where(static stored => stored.Intent is not null).Select(static stored => $"an item is still held: {stored.Intent}").FirstOrDefault();
 
+    public string? UnequalReplicas() => cluster.Divergence(Table.Keyspace.Name);
+
     public string? UnsettledIndex() => Table.Definition.Settled < Table.Definition.Generation ? "an index is still being filled" : null;
 
     public string? UnequalIndex()

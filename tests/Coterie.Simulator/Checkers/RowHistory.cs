@@ -52,7 +52,9 @@ public sealed class RowHistory
     }
 
     /// <param name="value">Null if the scan covered the row but did not return it.</param>
-    public void Observe(RowKey row, string? value, long invoked, long returned) => _observations.Add(new Observation(row, value, invoked, returned));
+    /// <param name="isPassedOver">Selects the values that the scan's filter leaves out, which look like deletions.</param>
+    public void Observe(RowKey row, string? value, long invoked, long returned, Func<string, bool>? isPassedOver = null) =>
+        _observations.Add(new Observation(row, value, invoked, returned, isPassedOver));
 
     /// <returns>A description of the first violation, or null if there is none.</returns>
     public string? Check(RegisterRule rule)
@@ -88,7 +90,8 @@ public sealed class RowHistory
 
         var timestamp = seen.Value is not null
             ? _inserts[seen.Value].Timestamp
-            : changes.Where(change => change.Value is null && change.Invoked < seen.Returned).Select(static change => change.Timestamp).DefaultIfEmpty(long.MinValue).Max();
+            : changes.Where(change => seen.Hides(change) && change.Invoked < seen.Returned)
+                .Select(static change => change.Timestamp).DefaultIfEmpty(long.MinValue).Max();
         var missed = changes.Find(change => change.Timestamp > timestamp && effects[change] < seen.Invoked);
         if (missed is { Value: null } && seen.Value is not null)
         {
@@ -106,8 +109,10 @@ public sealed class RowHistory
             .Select(static line => line.Line)
             .TakeLast(60));
 
-    private sealed record Observation(RowKey Row, string? Value, long Invoked, long Returned)
+    private sealed record Observation(RowKey Row, string? Value, long Invoked, long Returned, Func<string, bool>? IsPassedOver)
     {
+        public bool Hides(RowChange change) => change.Value is null || IsPassedOver?.Invoke(change.Value) == true;
+
         public override string ToString() => $"scan of {Row} from {new TimeSpan(Invoked)} to {new TimeSpan(Returned)} that saw {Value ?? "nothing"}";
     }
 }

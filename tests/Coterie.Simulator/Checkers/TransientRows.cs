@@ -13,10 +13,20 @@ public sealed record TransientRow(int Partition, int Clustering)
 
     public long? Deleted { get; set; }
 
+    /// <summary>The earliest time at which the row can expire; null if it has no TTL.</summary>
+    public long? MayExpire { get; set; }
+
+    /// <summary>The time by which the row must have expired; null if there is none.</summary>
+    public long? Expired { get; set; }
+
+    /// <summary>Whether a second insert with another TTL was begun.</summary>
+    public bool IsOverwritten { get; set; }
+
     /// <summary>The end time of the first strong read that missed the row after its insert.</summary>
     public long? SeenGone { get; set; }
 
-    public override string ToString() => $"row {Partition}/{Clustering}: inserted {Inserted}, deletion begun {DeletionBegun}, acknowledged {Deleted}, seen gone {SeenGone}";
+    public override string ToString() => $"row {Partition}/{Clustering}: inserted {Inserted}, deletion begun {DeletionBegun}, acknowledged {Deleted}, seen gone {SeenGone}"
+        + (MayExpire is null ? "" : $", expiring from {MayExpire} to {Expired}");
 }
 
 /// <summary>
@@ -80,6 +90,12 @@ public sealed class TransientRows
 
             if (!seen.Contains(row.Clustering))
             {
+                if (row.MayExpire <= ended)
+                {
+                    // Another node's clock may be a little behind, so the row may be seen again.
+                    continue;
+                }
+
                 if (row.DeletionBegun is null || row.DeletionBegun > ended)
                 {
                     Report($"is gone, though nobody deleted it: {row}", invoked);
@@ -90,6 +106,10 @@ public sealed class TransientRows
             else if (row.Deleted < invoked || row.SeenGone < invoked)
             {
                 Report($"comes back: {row}", invoked);
+            }
+            else if (row.Expired < invoked)
+            {
+                Report($"has expired, and is there: {row}", invoked);
             }
         }
     }

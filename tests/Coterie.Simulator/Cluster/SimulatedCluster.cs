@@ -1,5 +1,6 @@
 using System.Net;
 using Coterie.Cluster.Metadata.View;
+using Coterie.Model.Formats;
 using Coterie.Model.Ids;
 using Coterie.Model.Keys;
 using Coterie.Model.Metadata;
@@ -37,8 +38,10 @@ public sealed class SimulatedCluster
         _options = options;
         _needsLogin = options.NeedsLogin;
         _last = options.Nodes;
+        ProgramOfNewNodes = options.Program;
         Simulation = new Simulation(seed);
         Simulation.Network.SiteDistance = options.Distance;
+        Simulation.Network.LinkRate = options.LinkRate;
         if (options.Tampering is { } tampering)
         {
             Simulation.Network.Tampering = server => _nodes!.Find(node => node.Peer.Equals(server)) is { } node ? tampering(node) : null;
@@ -69,6 +72,9 @@ public sealed class SimulatedCluster
 
     /// <summary>How often a disk was lost. If it has risen since a write was sent, the write's only copy may be gone.</summary>
     public long DisksLost { get; internal set; }
+
+    /// <summary>The format level of the software version with which further nodes start.</summary>
+    public FormatLevel ProgramOfNewNodes { get; set; }
 
     public IReadOnlyList<IPEndPoint> CqlAddresses => _nodes.ConvertAll(static node => node.Cql);
 
@@ -101,17 +107,27 @@ public sealed class SimulatedCluster
     /// <param name="gone">The node to replace, or null to add a node.</param>
     public SimulatedNode Join(SimulatedNode? gone = null)
     {
-        var node = new SimulatedNode(Simulation, _options, Log, Probes, ++_last, left => _nodes.Remove(left)) { Replaces = gone?.Peer };
-        if (gone is not null && Newest.Keyspaces.Values.Any(static keyspace => keyspace.Replication is NetworkTopologyStrategy))
-        {
-            node.Datacenter = gone.Datacenter;
-        }
+        var takesItsPlace = gone is not null && Newest.Keyspaces.Values.Any(static keyspace => keyspace.Replication is NetworkTopologyStrategy);
+        return JoinIn(takesItsPlace ? gone!.Datacenter : _options.DatacenterOf(_last + 1), gone);
+    }
 
+    /// <inheritdoc cref="Join"/>
+    public SimulatedNode JoinIn(string datacenter, SimulatedNode? gone = null)
+    {
+        var node = new SimulatedNode(Simulation, _options, Log, Probes, ++_last, left => _nodes.Remove(left))
+        {
+            Replaces = gone?.Peer,
+            Datacenter = datacenter,
+            Program = ProgramOfNewNodes,
+        };
         node.Disk.IsCold = _nodes[0].Disk.IsCold;
         _nodes.Add(node);
         node.Start();
         return node;
     }
+
+    /// <summary>Takes a machine that is off for good out of the simulation. The members are not told.</summary>
+    public void Forget(SimulatedNode node) => _nodes.Remove(node);
 
     /// <summary>Starts another node on the physical machine of the given one. It has the same time, and an address of its own.</summary>
     public SimulatedNode JoinBeside(SimulatedNode other)
@@ -216,6 +232,27 @@ public sealed class SimulatedCluster
 
         KeyValuePair<string, int> CopiesIn(string datacenter) =>
             new(datacenter, Math.Clamp(staying.Count(one => one.Datacenter == datacenter), 1, copies));
+    }
+
+    /// <summary>Gives each keyspace copies in the data centre, or takes them away. Returns false if no node can take the request.</summary>
+    public bool AlterCopiesIn(string datacenter, bool hasCopies)
+    {
+        var staying = _nodes.Count(one => one.Datacenter == datacenter && !one.WasToldToLeave && !one.WasGivenUp && one.IsServing);
+        if (staying == 0 || _nodes.Find(static node => node.IsServing) is not { Node.Metadata: var metadata } by)
+        {
+            return false;
+        }
+
+        foreach (var keyspace in metadata.Keyspaces.Values)
+        {
+            if (keyspace.Replication is NetworkTopologyStrategy { ReplicationFactors: var factors } && factors.ContainsKey(datacenter) != hasCopies)
+            {
+                var altered = hasCopies ? factors.Add(datacenter, Math.Min(staying, factors.Values.Max())) : factors.Remove(datacenter);
+                TryChange(by, new AlterKeyspace(keyspace.Name, IfExists: true, new NetworkTopologyStrategy(altered), null, null));
+            }
+        }
+
+        return true;
     }
 
     /// <summary>Starts a metadata change at a node. Returns false if that node is not running.</summary>

@@ -29,6 +29,9 @@ public sealed record SimulatedClusterOptions
     /// <summary>The time that bytes take from one data centre to another.</summary>
     public TimeSpan Distance { get; init; }
 
+    /// <inheritdoc cref="SimulatedNetwork.LinkRate"/>
+    public int? LinkRate { get; init; }
+
     /// <summary>The number of nodes in each data centre, which are numbered one after the other. Empty to use round-robin.</summary>
     public IReadOnlyList<int> DatacenterSizes { get; init; } = [];
 

@@ -55,6 +55,7 @@ public sealed class SimulatedNode
         _log = log;
         _probes = probes;
         Number = number;
+        Space = new DiskSpace(probes);
         Name = options.HasNames ? NameOf(number) : null;
         Program = options.Program;
         Datacenter = options.DatacenterOf(number);
@@ -82,6 +83,8 @@ public sealed class SimulatedNode
     public MemoryDisk Disk { get; private set; } = new();
 
     public SlowDisk SlowDisk { get; } = new();
+
+    public DiskSpace Space { get; }
 
     /// <summary>The number of times that the node has lost its whole disk.</summary>
     public int StoresLost { get; private set; }
@@ -202,6 +205,7 @@ public sealed class SimulatedNode
         SlowDisk.SyncDelay = SlowDisk.ReadDelay = TimeSpan.Zero;
         Disk.IsDamaged = null;
         Disk.NoSpace = false;
+        Space.Capacity = null;
         Disk.FailNextSync = false;
         Machine.Clock.Thaw();
     }
@@ -325,7 +329,7 @@ public sealed class SimulatedNode
             }
 
             var memory = new MemoryEngine(Disk, process.Time, DrawSyncLatency, _options.Merge, Program);
-            var engine = Engine = _options.Engine(SlowDisk.Wrap(memory, process.Time));
+            var engine = Engine = _options.Engine(Space.Wrap(SlowDisk.Wrap(memory, process.Time)));
             var node = Node = new CoterieNode(Parts(process, engine, options));
             if (GivesUpUncheckedWrites)
             {

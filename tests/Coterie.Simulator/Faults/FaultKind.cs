@@ -30,4 +30,13 @@ public enum FaultKind : byte
     ClockAhead,
     OldDisk,
     InterruptedLeave,
+    Throttle,
+    SmallDisk,
+    SickNode,
+    WrongClock,
+    AlterDatacenters,
+    Upgrade,
+
+    /// <summary>Has no weight. The swarm injects it once, after the others are healed: see <see cref="Swarm.LostMajority"/>.</summary>
+    TakeOver,
 }

@@ -94,6 +94,32 @@ public sealed record FaultOptions
     /// <summary>The weight of killing a node and restarting it in one of the first <see cref="Racks"/> racks.</summary>
     public int ChangeRack { get; init; }
 
+    /// <summary>The weight of limiting one direction of a link to some kilobytes per second.</summary>
+    public int Throttle { get; init; }
+
+    /// <summary>The weight of leaving a node so little space that its writes of some seconds fill the disk.</summary>
+    public int SmallDisk { get; init; }
+
+    /// <summary>The weight of giving a machine a slow or hung disk, too little CPU time or packet loss. One is sick at a time.</summary>
+    public int SickNode { get; init; }
+
+    /// <summary>The weight of setting a machine's clock off by seconds to years, until it is healed. That counts as its sickness.</summary>
+    public int WrongClock { get; init; }
+
+    /// <summary>The weight of giving all keyspaces copies in <see cref="AlteredDatacenter"/>, or of taking them away.</summary>
+    public int AlterDatacenters { get; init; }
+
+    public string AlteredDatacenter { get; init; } = "dc2";
+
+    /// <summary>Whether <see cref="AlterDatacenters"/> only adds copies. The remaining copies of a range might all be lost ones.</summary>
+    public bool KeepsDatacenters { get; init; }
+
+    /// <summary>The weight of a step of a <see cref="RollingUpgrade"/>.</summary>
+    public int Upgrade { get; init; }
+
+    /// <summary>Whether nodes acknowledge before they sync. A power loss then loses data, so <see cref="LossRule"/> must allow it.</summary>
+    public bool LosesUnsyncedWrites { get; init; }
+
     public int Racks { get; init; } = 3;
 
     public int CopiesMin { get; init; } = 2;
@@ -139,4 +165,7 @@ public sealed record FaultOptions
         SlowLink = 0, HalfOpen = 0, FreezeClock = 0, Away = 0, LoseStore = 0, CutDatacenter = 0, Join = 0, Leave = 0, Keep = 0, Remove = 0, Alter = 0, ChangeRack = 0, Repair = 0,
         StallChance = 0, LossChance = 0, ColdChance = 0,
     };
+
+    /// <summary>The weight that a kind of fault has unless a run sets it. Each weight is the property with its kind's name.</summary>
+    public static int DefaultWeightOf(FaultKind kind) => (int)typeof(FaultOptions).GetProperty($"{kind}")!.GetValue(new FaultOptions())!;
 }

@@ -11,6 +11,9 @@ public sealed class FaultPlan
     /// <summary>Longer than peers need to learn how far a node's store has come.</summary>
     private static readonly TimeSpan OldDiskNoticed = TimeSpan.FromSeconds(4);
 
+    private static readonly SicknessKind[] Sicknesses =
+        [SicknessKind.SlowSyncs, SicknessKind.HungSyncs, SicknessKind.SlowReads, SicknessKind.SlowProcessor, SicknessKind.PacketLoss];
+
     private readonly SimulatedCluster _cluster;
     private readonly FaultOptions _options;
     private readonly SeededRandom _random;
@@ -19,6 +22,7 @@ public sealed class FaultPlan
     private readonly LossRule _losses;
     private readonly SortedSet<FaultKind> _injected = [];
     private long _vanishAgain;
+    private NodeSickness? _sickness;
     private (SimulatedNode Node, DiskCopy Disk, int StoresLost, TimeSpan Taken)? _copy;
 
     /// <param name="done">The log of another plan, which this one continues.</param>
@@ -29,6 +33,7 @@ public sealed class FaultPlan
         _options = options;
         _random = cluster.Simulation.RandomStream("faults");
         _losses = new LossRule(cluster, options.SparesDatacenters);
+        Upgrade = new RollingUpgrade(cluster, _random, Note);
         _faults =
         [
             (FaultKind.Kill, options.Kill, () => Crash(Draw(), silent: false)),
@@ -58,6 +63,12 @@ public sealed class FaultPlan
             (FaultKind.ClockAhead, options.ClockAhead, () => SetClockAhead(Draw())),
             (FaultKind.OldDisk, options.OldDisk, RevertDisk),
             (FaultKind.InterruptedLeave, options.InterruptedLeave, InterruptLeave),
+            (FaultKind.Throttle, options.Throttle, () => Throttle(Draw(), Draw())),
+            (FaultKind.SmallDisk, options.SmallDisk, () => ShrinkDisk(Draw())),
+            (FaultKind.SickNode, options.SickNode, () => Sicken(Draw(), Sicknesses)),
+            (FaultKind.WrongClock, options.WrongClock, () => Sicken(Draw(), [SicknessKind.ClockAhead, SicknessKind.ClockBehind])),
+            (FaultKind.AlterDatacenters, options.AlterDatacenters, AlterDatacenters),
+            (FaultKind.Upgrade, options.Upgrade, Upgrade.Step),
         ];
         _faults = Array.FindAll(_faults, fault => fault.Weight > 0 && options.Only?.Contains(fault.Kind) != false);
         cluster.Simulation.Network.StallChance = options.StallChance;
@@ -74,6 +85,12 @@ public sealed class FaultPlan
 
     /// <summary>The kinds of fault that were drawn and could be injected.</summary>
     public IReadOnlySet<FaultKind> Injected => _injected;
+
+    /// <summary>The kinds of fault that have more than their default weight, and so are what the run is about.</summary>
+    public IEnumerable<FaultKind> Stressed =>
+        _faults.Where(static fault => fault.Weight > FaultOptions.DefaultWeightOf(fault.Kind)).Select(static fault => fault.Kind);
+
+    internal RollingUpgrade Upgrade { get; }
 
     private bool AreAllWhole => _cluster.Nodes.All(static node => node.IsWhole);
 
@@ -95,6 +112,7 @@ public sealed class FaultPlan
         network.HealAll();
         network.StallChance = network.ResetChance = 0;
         _awayUntil.Clear();
+        EndSickness();
         foreach (var node in _cluster.Nodes.ToList())
         {
             Heal(node);
@@ -147,9 +165,28 @@ public sealed class FaultPlan
     {
         if (node.Machine.Process is not null)
         {
+            silent = silent && AllowPowerLoss(node);
             node.Crash(silent);
             Note($"{(silent ? "vanished" : "killed")} {node.Machine.Name}");
         }
+    }
+
+    /// <summary>Whether the node may lose power now. If that can lose acknowledged writes, it is counted as a lost disk.</summary>
+    private bool AllowPowerLoss(SimulatedNode node)
+    {
+        if (!_options.LosesUnsyncedWrites)
+        {
+            return true;
+        }
+
+        var isAllowed = CanLose(node);
+        if (isAllowed)
+        {
+            _losses.NoteEmptied(node);
+            _cluster.DisksLost++;
+        }
+
+        return isAllowed;
     }
 
     private void Vanish(SimulatedNode node)
@@ -157,7 +194,7 @@ public sealed class FaultPlan
         if (_cluster.Simulation.NowTicks >= _vanishAgain)
         {
             _vanishAgain = _cluster.Simulation.NowTicks + _options.VanishApart.Ticks;
-            Crash(node, silent: true);
+            _cluster.SharingWith(node).ForEach(one => Crash(one, silent: true));
         }
     }
 
@@ -209,6 +246,12 @@ public sealed class FaultPlan
 
     private void SetClockAhead(SimulatedNode node)
     {
+        if (_sickness is { IsOfClock: true })
+        {
+            // Two wrong clocks could be a majority, whose time the cluster would take.
+            return;
+        }
+
         Note($"set the clock of {node.Machine.Name} an hour ahead");
         node.Machine.Clock.Offset += TimeSpan.FromHours(1);
         _cluster.Simulation.RunFor(_random.Between(TimeSpan.Zero, TimeSpan.FromSeconds(3)));
@@ -220,6 +263,38 @@ public sealed class FaultPlan
     {
         node.Disk.NoSpace = true;
         Note($"filled the disk of {node.Machine.Name}");
+    }
+
+    private void ShrinkDisk(SimulatedNode node)
+    {
+        if (node.Engine is { } engine)
+        {
+            node.Space.Capacity = engine.ApproximateBytes() + _random.Next(16 * 1024);
+            Note($"shrank the disk of {node.Machine.Name} to {node.Space.Capacity} bytes");
+        }
+    }
+
+    private void Sicken(SimulatedNode node, SicknessKind[] kinds)
+    {
+        var victims = _cluster.SharingWith(node);
+        if (_sickness is null && victims.TrueForAll(static victim => victim.Machine.Process is not null))
+        {
+            _sickness = new NodeSickness(_cluster, victims, kinds[_random.Next(kinds.Length)], size: null, _random);
+            Note($"sickened {node.Machine.Name}, which {_sickness.Begin()}");
+        }
+    }
+
+    private void EndSickness()
+    {
+        _sickness?.HealMachines();
+        _sickness = null;
+    }
+
+    private void Throttle(SimulatedNode from, SimulatedNode to)
+    {
+        var rate = _random.Next(2_000, 40_000);
+        _cluster.Simulation.Network.Throttle(from.Machine.Address, to.Machine.Address, rate);
+        Note($"throttled what {from.Machine.Name} sends to {to.Machine.Name} to {rate} bytes per second");
     }
 
     private void FailSync(SimulatedNode node)
@@ -271,7 +346,7 @@ public sealed class FaultPlan
         _awayUntil[node.Number] = _cluster.Simulation.NowTicks + span.Ticks;
         if (node.Machine.Process is not null)
         {
-            node.Crash(silent: _random.Chance(0.5));
+            node.Crash(silent: _random.Chance(0.5) && AllowPowerLoss(node));
         }
 
         Note($"took {node.Machine.Name} away for {span}");
@@ -451,6 +526,15 @@ public sealed class FaultPlan
         }
     }
 
+    private void AlterDatacenters()
+    {
+        var hasCopies = _options.KeepsDatacenters || _random.Chance(0.5);
+        if (_cluster.AlterCopiesIn(_options.AlteredDatacenter, hasCopies))
+        {
+            Note($"{(hasCopies ? "added" : "withdrew")} the copies in {_options.AlteredDatacenter}");
+        }
+    }
+
     private void ChangeRack(SimulatedNode node)
     {
         Crash(node, silent: false);
@@ -485,6 +569,11 @@ public sealed class FaultPlan
 
     internal void Heal(SimulatedNode node)
     {
+        if (_sickness?.Victims.Contains(node) == true)
+        {
+            EndSickness();
+        }
+
         node.HealMachine();
         if (node.Machine.Process is { } process)
         {

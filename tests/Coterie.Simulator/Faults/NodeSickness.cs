@@ -7,7 +7,8 @@ namespace Coterie.Simulator.Faults;
 
 /// <summary>Gives the nodes of one machine one lasting fault, and ends it.</summary>
 /// <param name="size">The clock step, disk delay or longest pause. Null chooses it at random.</param>
-internal sealed class NodeSickness(SimulatedCluster cluster, List<SimulatedNode> victims, SicknessKind kind, TimeSpan? size)
+internal sealed class NodeSickness(
+    SimulatedCluster cluster, List<SimulatedNode> victims, SicknessKind kind, TimeSpan? size, SeededRandom random)
 {
     private const int MildLossMax = 10;
 
@@ -22,7 +23,6 @@ internal sealed class NodeSickness(SimulatedCluster cluster, List<SimulatedNode>
     private static readonly int[] LossPercentages = [5, 20, 20, 40];
     private static readonly TimeSpan MildDelayMax = TimeSpan.FromMilliseconds(500);
 
-    private readonly SeededRandom _random = cluster.Simulation.RandomStream("sickness");
     private readonly TimeSpan _healthyOffset = victims[0].Machine.Clock.Offset;
     private readonly Func<bool>? _healthyCache = victims[0].Disk.IsCold;
     private bool _hasEnded;
@@ -33,15 +33,19 @@ internal sealed class NodeSickness(SimulatedCluster cluster, List<SimulatedNode>
     /// <summary>The nodes that may count as sick. In a partial cut, both ends of a cut link may report it.</summary>
     public IReadOnlyList<SimulatedNode> Affected { get; private set; } = victims;
 
+    public IReadOnlyList<SimulatedNode> Victims => victims;
+
+    public bool IsOfClock => Cause == Sickness.WrongClock;
+
     private SimulatedNetwork Network => cluster.Simulation.Network;
 
     /// <returns>A description of the fault.</returns>
     public string Begin()
     {
         var machines = cluster.Nodes.Except(victims).GroupBy(static node => node.Beside ?? node).ToArray();
-        _random.Shuffle(machines);
+        random.Shuffle(machines);
         SimulatedNode[] peers = [.. machines.SelectMany(static nodes => nodes)];
-        var coin = _random.Chance(0.5);
+        var coin = random.Chance(0.5);
         return kind switch
         {
             SicknessKind.Dead => Kill(silent: coin),
@@ -52,32 +56,36 @@ internal sealed class NodeSickness(SimulatedCluster cluster, List<SimulatedNode>
             SicknessKind.HungSyncs => DelaySyncs(TimeSpan.MaxValue),
             SicknessKind.SlowReads => DelayReads(Draw(DiskDelays)),
             SicknessKind.SlowProcessor => Throttle(Draw(Pauses)),
-            SicknessKind.PacketLoss => LosePackets(peers, LossPercentages[_random.Next(LossPercentages.Length)]),
+            SicknessKind.PacketLoss => LosePackets(peers, LossPercentages[random.Next(LossPercentages.Length)]),
             SicknessKind.CutOff => Cut(peers),
             SicknessKind.OneWayCut => CutOneWay(peers, isOutgoing: coin),
-            SicknessKind.PartialCut => Cut([.. machines[.._random.Next(1, machines.Length)].SelectMany(static nodes => nodes)]),
+            SicknessKind.PartialCut => Cut([.. machines[..random.Next(1, machines.Length)].SelectMany(static nodes => nodes)]),
             _ => throw new InvalidOperationException($"The sickness {kind} is not known."),
         };
     }
 
+    /// <summary>Ends the fault, heals the network, and starts the victims that are down.</summary>
     public void End()
     {
-        _hasEnded = true;
         Network.HealAll();
+        HealMachines();
+        victims.FindAll(static victim => victim.Machine.Process is null).ForEach(static victim => victim.Start());
+    }
+
+    /// <summary>Ends the fault unless it is one of the network.</summary>
+    public void HealMachines()
+    {
+        _hasEnded = true;
         foreach (var victim in victims)
         {
             victim.HealMachine();
             victim.Machine.Clock.Offset = _healthyOffset;
             victim.Disk.IsCold = _healthyCache;
-            if (victim.Machine.Process is null)
-            {
-                victim.Start();
-            }
         }
     }
 
     /// <summary>Returns the fault's given size or, without one, a random time between once and twice one of these sizes.</summary>
-    private TimeSpan Draw(TimeSpan[] sizes) => size ?? (sizes[_random.Next(sizes.Length)] * (1 + _random.NextDouble()));
+    private TimeSpan Draw(TimeSpan[] sizes) => size ?? (sizes[random.Next(sizes.Length)] * (1 + random.NextDouble()));
 
     private List<(IPAddress Victim, IPAddress Peer)> LinksTo(SimulatedNode[] peers) =>
         [.. from victim in victims from peer in peers select (victim.Machine.Address, peer.Machine.Address)];
@@ -112,14 +120,14 @@ internal sealed class NodeSickness(SimulatedCluster cluster, List<SimulatedNode>
 
     private string DelayReads(TimeSpan delay)
     {
-        victims.ForEach(victim => (victim.SlowDisk.ReadDelay, victim.Disk.IsCold) = (delay, () => _random.Chance(0.5)));
+        victims.ForEach(victim => (victim.SlowDisk.ReadDelay, victim.Disk.IsCold) = (delay, () => random.Chance(0.5)));
         Cause = delay > MildDelayMax ? Sickness.SlowDisk : Sickness.None;
         return $"needs {delay} for a read from its disk";
     }
 
     private string Throttle(TimeSpan pauseMax)
     {
-        victims.ForEach(victim => Starvation.Begin(victim.Machine.Process!, _random, pauseMax, () => _hasEnded));
+        victims.ForEach(victim => Starvation.Begin(victim.Machine.Process!, random, pauseMax, () => _hasEnded));
         return $"runs for {Starvation.TimeSlice} between pauses of up to {pauseMax}";
     }
 

@@ -197,8 +197,9 @@ internal sealed class SimulatedConnection
             }
 
             _underWay = true;
-            var chunk = _from.Outbound.Take(network.DrawChunk(_from.Outbound.Available));
-            network.After(DrawDelay(), () => Deliver(chunk));
+            var (bytes, sending) = network.DrawChunk(_from.LocalEndPoint.Address, _to.LocalEndPoint.Address, _from.Outbound.Available);
+            var chunk = _from.Outbound.Take(bytes);
+            network.After(sending + DrawDelay(), () => Deliver(chunk));
         }
 
         private TimeSpan Distance => _connection._network.DistanceBetween(_from.LocalEndPoint.Address, _to.LocalEndPoint.Address);

@@ -10,6 +10,7 @@ namespace Coterie.Simulator.Kernel;
 public sealed class SimulatedNetwork
 {
     private const int FirstPort = 40_000;
+    private const int PacketBytes = 1_460;
 
     /// <summary>Limits the delay of a chunk to 6.2 s, because healing a link does not shorten the delays already drawn.</summary>
     private const int RetransmissionsMax = 5;
@@ -23,6 +24,10 @@ public sealed class SimulatedNetwork
     private readonly HashSet<(IPAddress From, IPAddress To)> _cuts = [];
     private readonly Dictionary<(IPAddress From, IPAddress To), TimeSpan> _slow = [];
     private readonly Dictionary<(IPAddress From, IPAddress To), double> _lossy = [];
+    private readonly Dictionary<(IPAddress From, IPAddress To), int> _throttled = [];
+
+    // For each link with a rate, the time in ticks at which it will have sent what it was given.
+    private readonly Dictionary<(IPAddress From, IPAddress To), long> _busyUntil = [];
     private readonly Dictionary<IPAddress, string> _sites = [];
     private readonly List<SimulatedConnection> _connections = [];
 
@@ -68,6 +73,9 @@ public sealed class SimulatedNetwork
     /// <summary>The time that bytes take from one site to another, beyond their usual delay. Set it before anything is sent.</summary>
     public TimeSpan SiteDistance { get; set; }
 
+    /// <summary>The bytes per second that each direction of a link between two nodes carries. Null for no limit.</summary>
+    public int? LinkRate { get; set; }
+
     /// <summary>The bytes that have arrived at one site from another.</summary>
     public long BytesBetweenSites { get; internal set; }
 
@@ -101,11 +109,15 @@ public sealed class SimulatedNetwork
     /// <summary>Loses this share of the chunks in one direction. As in TCP, each is sent again after a timeout that doubles.</summary>
     public void LosePackets(IPAddress from, IPAddress to, double share) => _lossy[(from, to)] = share;
 
+    /// <summary>Limits one direction of the link to this many bytes per second, which its connections share.</summary>
+    public void Throttle(IPAddress from, IPAddress to, int rate) => _throttled[(from, to)] = rate;
+
     public void Heal(IPAddress from, IPAddress to)
     {
         _cuts.Remove((from, to));
         _slow.Remove((from, to));
         _lossy.Remove((from, to));
+        _throttled.Remove((from, to));
         Retransmit();
     }
 
@@ -114,6 +126,7 @@ public sealed class SimulatedNetwork
         _cuts.Clear();
         _slow.Clear();
         _lossy.Clear();
+        _throttled.Clear();
         Retransmit();
     }
 
@@ -180,7 +193,21 @@ public sealed class SimulatedNetwork
     }
 
     /// <summary>Picks how many of the waiting bytes to send as one chunk.</summary>
-    internal int DrawChunk(long available) => (int)Math.Min(available, _random.Chance(0.25) ? _random.Next(1, 64) : 64 * 1024);
+    /// <returns>The size of the chunk, and the time until the link has sent it.</returns>
+    internal (int Bytes, TimeSpan Sending) DrawChunk(IPAddress from, IPAddress to, long available)
+    {
+        var bytes = (int)Math.Min(available, _random.Chance(0.25) ? _random.Next(1, 64) : 64 * 1024);
+        if (RateOf(from, to) is not { } rate)
+        {
+            return (bytes, TimeSpan.Zero);
+        }
+
+        // A chunk is at most a packet, so that the connections of a link take turns.
+        bytes = Math.Min(bytes, PacketBytes);
+        var begins = Math.Max(_simulation.NowTicks, _busyUntil.GetValueOrDefault((from, to)));
+        var ends = _busyUntil[(from, to)] = begins + (bytes * TimeSpan.TicksPerSecond / rate);
+        return (bytes, new TimeSpan(ends - _simulation.NowTicks));
+    }
 
     internal void After(TimeSpan delay, Action action) =>
         _simulation.Schedule(new NetworkEvent(action), _simulation.NowTicks + delay.Ticks);
@@ -254,6 +281,11 @@ public sealed class SimulatedNetwork
             connection.Died(process, silent);
         }
     }
+
+    private int? RateOf(IPAddress from, IPAddress to) =>
+        _throttled.Count > 0 && _throttled.TryGetValue((from, to), out var rate) ? rate
+        : LinkRate is not null && _sites.ContainsKey(from) && _sites.ContainsKey(to) ? LinkRate
+        : null;
 
     private void Retransmit()
     {

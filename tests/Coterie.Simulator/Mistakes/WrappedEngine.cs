@@ -9,6 +9,8 @@ public abstract class WrappedEngine(IStorageEngine inner) : IStorageEngine
 {
     public FormatLevel Format => inner.Format;
 
+    public virtual bool IsRunningFull => inner.IsRunningFull;
+
     protected IStorageEngine Inner => inner;
 
     public virtual ValueTask CommitAsync(StorageBatch batch) => inner.CommitAsync(batch);
@@ -18,6 +20,9 @@ public abstract class WrappedEngine(IStorageEngine inner) : IStorageEngine
 
     public virtual IStorageCursor Scan(StorageArea area, ReadOnlySpan<byte> lower, ReadOnlySpan<byte> upper, bool reverse) =>
         inner.Scan(area, lower, upper, reverse);
+
+    public virtual IStorageCursor ScanCached(StorageArea area, ReadOnlySpan<byte> lower, ReadOnlySpan<byte> upper, bool reverse) =>
+        Scan(area, lower, upper, reverse);
 
     public virtual IEngineSnapshot OpenSnapshot() => inner.OpenSnapshot();
 

@@ -1,24 +1,30 @@
+using System.Net;
 using Coterie.Simulator.Cluster;
-using Coterie.Simulator.Faults;
 using Coterie.Simulator.Workloads;
 
 namespace Coterie.Simulator.Runs;
 
 /// <summary>Devices check out shared carts under faults. Each line is in the cart, was removed, or is in exactly one order.</summary>
-public sealed record CheckoutRun : ClusterRun
+public sealed record CheckoutRun : WorkloadRun
 {
     public CheckoutMistake Mistake { get; init; }
 
-    protected override void Run(SimulatedCluster cluster, FaultPlan faults, RunReport report)
+    public Replication Replication { get; init; } = Replication.Three;
+
+    public string Keyspace { get; init; } = "sim";
+
+    /// <summary>The interval at which all devices act.</summary>
+    public TimeSpan Tick { get; init; } = TimeSpan.FromMilliseconds(500);
+
+    public override StartedWorkload Start(SimulatedCluster cluster, IReadOnlyList<IPEndPoint> nodes)
     {
-        var workload = new CheckoutWorkload(cluster, Mistake);
-        workload.Start();
-        faults.RunFor(Span);
-        faults.HealAll();
-        workload.Stop();
-        cluster.AwaitServing(HealLimit);
-        cluster.Simulation.RunFor(TimeSpan.FromSeconds(10));
-        report.Wrong = workload.Check();
-        (report.Succeeded, report.Failed) = (workload.Succeeded, workload.Failed);
+        var workload = new CheckoutWorkload(cluster, Keyspace, Tick, Mistake);
+        workload.Start(Replication);
+        return new(workload.Stop, report =>
+        {
+            cluster.Simulation.RunFor(TimeSpan.FromSeconds(10));
+            report.Wrong = workload.Check();
+            (report.Succeeded, report.Failed) = (workload.Succeeded, workload.Failed);
+        });
     }
 }

@@ -69,6 +69,7 @@ public abstract record ClusterRun
         report.Wrong ??= cluster.OverfullQueue ?? cluster.FallenHorizon ?? cluster.BrokenGroup ?? LeafChecker.Wrong(cluster);
         report.Wrong ??= cluster.Probes[GroupWatch.MembersDiffer] > 0 ? FalseAlarm : null;
         report.Faults = faults.Done.Count;
+        report.Stressed = [.. faults.Stressed.Select(kind => (kind, faults.Injected.Contains(kind)))];
         if (report.Wrong is not null)
         {
             report.Wrong += report.Chosen is null ? "" : $"\n--- chosen\n{report.Chosen}";

@@ -31,10 +31,8 @@ public sealed record CollectionRun : WorkloadRun
         if (report.Wrong is null)
         {
             // Data shadowed by a later deletion may differ for ever without being visible, so compare replies instead of stored bytes.
-            var before = cluster.DigestMismatches;
-            workload.ReadBack(HealLimit);
-            report.Wrong = workload.Check()
-                ?? (cluster.DigestMismatches > before ? $"replicas differ after a read at ALL: {cluster.DigestMismatches - before} reads met a difference" : null);
+            var differences = DifferencesIn(cluster, () => workload.ReadBack(HealLimit));
+            report.Wrong = workload.Check() ?? differences;
         }
     }
 }

@@ -75,10 +75,8 @@ public sealed record CounterRun : WorkloadRun
         report.Wrong = workload.Check();
         if (report.Wrong is null)
         {
-            var before = cluster.DigestMismatches;
-            workload.ReadBack(HealLimit);
-            report.Wrong = workload.Check()
-                ?? (cluster.DigestMismatches > before ? $"replicas differ after a read at ALL: {cluster.DigestMismatches - before} reads met a difference" : null);
+            var differences = DifferencesIn(cluster, () => workload.ReadBack(HealLimit));
+            report.Wrong = workload.Check() ?? differences;
         }
     }
 }

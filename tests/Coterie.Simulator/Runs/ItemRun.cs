@@ -41,7 +41,8 @@ public sealed record ItemRun : WorkloadRun
         (report.Succeeded, report.Failed) = (workload.Clients.Succeeded, workload.Clients.Failed);
         report.Wrong = (workload.Follower is { } follower ? remains.Await(() => CheckStreams(workload, follower, remains), StreamLimit) : null)
             ?? workload.History.Check(isOrdered: Workload.Mode != TableMode.Eventual) ?? open ?? remains.ForgottenToken(workload.Tokens) ?? remains.Hold()
-            ?? (Workload.HasIndexes ? CheckIndexes(cluster, remains) : null);
+            ?? (Workload.HasIndexes ? CheckIndexes(cluster, remains) : null)
+            ?? (Workload.Mode == TableMode.Regional ? remains.Await(remains.UnequalReplicas, SettleLimit) : null);
     }
 
     private static string? CheckStreams(ItemWorkload workload, StreamFollower follower, ItemLeftovers remains) => workload.Clients.Run(follower.CatchUpAsync)

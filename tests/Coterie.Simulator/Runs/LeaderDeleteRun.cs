@@ -32,7 +32,7 @@ public sealed record LeaderDeleteRun : ClusterRun
 
     protected override void Run(SimulatedCluster cluster, FaultPlan faults, RunReport report)
     {
-        var workload = new TransientRowWorkload(cluster.Simulation, cluster.CqlAddresses);
+        var workload = new TransientRowWorkload(cluster.Simulation, cluster.CqlAddresses, new());
         workload.CreateTable(Replication, GraceSeconds, TimeSpan.FromSeconds(30));
         workload.Start(TimeSpan.FromMilliseconds(50));
         faults.RunFor(Span);

@@ -25,6 +25,7 @@ public sealed record RowRun : WorkloadRun
     private void Check(SimulatedCluster cluster, RowWorkload workload, RunReport report)
     {
         workload.ReadBack(HealLimit);
+        workload.SearchAll(HealLimit);
         cluster.Simulation.RunFor(Settling);
         (report.Succeeded, report.Failed) = (workload.Succeeded, workload.Failed);
         report.Probes.Hit("scan of several pages", workload.PagedScans);
@@ -32,10 +33,8 @@ public sealed record RowRun : WorkloadRun
         if (report.Wrong is null && Workload.ReadRepair == "BLOCKING")
         {
             // Data shadowed by a later deletion may differ for ever without being visible, so compare replies instead of stored bytes.
-            var before = cluster.DigestMismatches;
-            workload.ReadBack(HealLimit);
-            report.Wrong = workload.Check()
-                ?? (cluster.DigestMismatches > before ? $"replicas differ after a read at ALL: {cluster.DigestMismatches - before} reads met a difference" : null);
+            var differences = DifferencesIn(cluster, () => workload.ReadBack(HealLimit));
+            report.Wrong = workload.Check() ?? differences;
         }
     }
 }

@@ -1,4 +1,5 @@
 using Coterie.Simulator.Cluster;
+using Coterie.Simulator.Faults;
 using Coterie.Simulator.Kernel;
 using Coterie.Simulator.Swarm;
 
@@ -25,6 +26,9 @@ public sealed class RunReport(Simulation simulation, Probes probes)
 
     /// <summary>The number of faults injected and healed.</summary>
     public int Faults { get; set; }
+
+    /// <summary>The kinds of fault that the run is about, each with whether it was injected.</summary>
+    public IReadOnlyList<(FaultKind Kind, bool WasInjected)> Stressed { get; set; } = [];
 
     /// <summary>The number of client requests that succeeded.</summary>
     public int Succeeded { get; set; }

@@ -1,11 +1,11 @@
+using System.Net;
 using Coterie.Simulator.Cluster;
-using Coterie.Simulator.Faults;
 using Coterie.Simulator.Workloads;
 
 namespace Coterie.Simulator.Runs;
 
 /// <summary>Clients change the schema through all nodes under faults. Nodes must converge and lose no acknowledged change.</summary>
-public sealed record SchemaRun : ClusterRun
+public sealed record SchemaRun : WorkloadRun
 {
     /// <summary>Voters occasionally lose their stores, one at a time.</summary>
     public static SchemaRun LostStores { get; } = new()
@@ -27,19 +27,18 @@ public sealed record SchemaRun : ClusterRun
     /// <summary>Whether a write through another node must succeed right after CREATE TABLE, as it must without faults.</summary>
     public bool WritesAtOnce { get; init; }
 
-    protected override void Run(SimulatedCluster cluster, FaultPlan faults, RunReport report)
+    public override StartedWorkload Start(SimulatedCluster cluster, IReadOnlyList<IPEndPoint> nodes)
     {
-        var workload = new SchemaWorkload(cluster.Simulation, cluster.CqlAddresses, Workload);
+        var workload = new SchemaWorkload(cluster.Simulation, nodes, Workload);
         workload.CreateKeyspace(TimeSpan.FromSeconds(30));
         workload.Start();
-        faults.RunFor(Span);
-        faults.HealAll();
-        workload.Stop(TimeSpan.FromSeconds(40));
-        cluster.AwaitServing(HealLimit);
-        (report.Succeeded, report.Failed) = (workload.Succeeded, workload.Failed);
-        report.Probes.Hit("name fought for and lost", workload.RacesLost);
-        report.Probes.Hit("table not known yet elsewhere", workload.WritesTooEarly);
-        report.Wrong = Check(cluster, workload);
+        return new(() => workload.Stop(TimeSpan.FromSeconds(40)), report =>
+        {
+            (report.Succeeded, report.Failed) = (workload.Succeeded, workload.Failed);
+            report.Probes.Hit("name fought for and lost", workload.RacesLost);
+            report.Probes.Hit("table not known yet elsewhere", workload.WritesTooEarly);
+            report.Wrong = Check(cluster, workload);
+        });
     }
 
     private string? Check(SimulatedCluster cluster, SchemaWorkload workload)

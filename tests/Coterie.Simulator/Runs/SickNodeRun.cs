@@ -64,7 +64,7 @@ public sealed record SickNodeRun : ClusterRun
         var kind = Kind ?? (SicknessKind)random.Next(1, Enum.GetValues<SicknessKind>().Length);
         var role = victim == Leader(cluster) ? "leader" : "node";
         var victims = cluster.SharingWith(victim);
-        var sickness = new NodeSickness(cluster, victims, kind, Size);
+        var sickness = new NodeSickness(cluster, victims, kind, Size, simulation.RandomStream("sickness"));
         var checker = new SickNodeChecker(victims.ConvertAll(static node => node.Machine.Name), simulation.Now, simulation.Now + Span);
         var fault = $"{role} {victim.Machine.Name} {sickness.Begin()}";
         faults.Note($"sickened a node: {fault}");

@@ -10,6 +10,9 @@ namespace Coterie.Simulator.Runs;
 /// </summary>
 public abstract record WorkloadRun : ClusterRun
 {
+    /// <summary>Whether equal replicas reply with equal bytes. With a small limit on scanned entries, their pages may end apart.</summary>
+    public bool ExpectsEqualReplies { get; init; } = true;
+
     /// <summary>Creates the workload's tables and starts its clients.</summary>
     /// <param name="nodes">The CQL addresses that the clients use.</param>
     public abstract StartedWorkload Start(SimulatedCluster cluster, IReadOnlyList<IPEndPoint> nodes);
@@ -22,6 +25,16 @@ public abstract record WorkloadRun : ClusterRun
         workload.Stop();
         cluster.AwaitServing(HealLimit);
         workload.Check(report);
+    }
+
+    /// <summary>Repeats reads at ALL, which have repaired the replicas. Returns a violation if they still find differences.</summary>
+    protected string? DifferencesIn(SimulatedCluster cluster, Action reads)
+    {
+        var before = cluster.DigestMismatches;
+        reads();
+        return ExpectsEqualReplies && cluster.DigestMismatches - before is > 0 and var differences
+            ? $"replicas differ after a read at ALL: {differences} reads met a difference"
+            : null;
     }
 
     /// <summary>The addresses that the clients use if the workload runs alone.</summary>

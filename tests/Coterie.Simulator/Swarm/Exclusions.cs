@@ -7,12 +7,17 @@ public static class Exclusions
 {
     private static readonly (Enum[] Ones, Enum[] Others)[] Rules =
     [
-        ([FaultKind.CutDatacenter], [Layout.OneDatacenter]),
-        ([FaultKind.ChangeRack], [Layout.OneRack]),
-        ([FaultKind.ClockAhead], [Layout.ClocksApart]),
-        ([Feature.WritesAtOne, Feature.WritesAtAny], [FaultKind.LoseStore, FaultKind.OldDisk, FaultKind.Remove]),
+        ([FaultKind.CutDatacenter, FaultKind.AlterDatacenters], [Layout.OneDatacenter]),
+        ([FaultKind.ChangeRack], [Layout.OneRack, Layout.SharedMachines]),
+        ([FaultKind.ClockAhead, FaultKind.WrongClock], [Layout.ClocksApart]),
+        ([FaultKind.FailSync], [Layout.PeriodicSync]),
+        (
+            [Feature.WritesAtOne, Feature.WritesAtAny, Feature.EventualItems, Feature.Checkouts],
+            [FaultKind.LoseStore, FaultKind.OldDisk, FaultKind.Remove, Layout.PeriodicSync]),
         ([Feature.WritesAtAll], [FaultKind.OldDisk, FaultKind.Remove]),
-        ([Feature.SweptRows], [FaultKind.ClockStep, FaultKind.FreezeClock, FaultKind.ClockAhead, Layout.ClocksApart]),
+        (
+            [Feature.SweptRows, Feature.ExpiringRows, Feature.MaxTtl],
+            [FaultKind.ClockStep, FaultKind.FreezeClock, FaultKind.ClockAhead, FaultKind.WrongClock, Layout.ClocksApart]),
     ];
 
     public static IReadOnlySet<Pair> Pairs { get; } =

@@ -1,4 +1,5 @@
 using Coterie.Dynamo.Tables;
+using Coterie.Simulator.Backups;
 using Coterie.Simulator.Checkers;
 using Coterie.Simulator.Kernel;
 using Coterie.Simulator.Runs;
@@ -8,20 +9,21 @@ using static Coterie.Simulator.Workloads.RegisterWorkloadOptions;
 namespace Coterie.Simulator.Swarm;
 
 /// <summary>Makes the workloads of a plan's features, each with the rule that docs/consistency.md gives for its levels.</summary>
-internal sealed class Features(SwarmPlan plan, SeededRandom random)
+/// <param name="backups">The cluster's schedule, if the plan has backups.</param>
+internal sealed class Features(SwarmPlan plan, SeededRandom random, BackupSchedule? backups)
 {
     private const int Clients = 3;
 
     /// <summary>
     /// The third byte of the client addresses of the latest register workload. The other workloads use fixed, lower values.
     /// </summary>
-    private byte _network = 40;
+    private byte _network = 50;
 
     private Replication Replication =>
         new(plan.Copies, plan.DatacentersWithCopies, MindsRacks: plan.Datacenters > 1 || plan.Has(Layout.SeveralRacks));
 
     /// <summary>The pause between a client's requests. It is longer in runs with sweeps, which last several times as long.</summary>
-    private TimeSpan ThinkTime => TimeSpan.FromMilliseconds(plan.Has(Feature.SweptRows) ? 1200 : 250);
+    private TimeSpan ThinkTime => TimeSpan.FromMilliseconds(plan.Sweeps ? 1200 : 250);
 
     /// <summary>The numbers of the data centres in which clients sit.</summary>
     private int[] Sites => SitesAmong(plan.Datacenters);
@@ -102,6 +104,26 @@ internal sealed class Features(SwarmPlan plan, SeededRandom random)
         Feature.LeaderBatches => new LeaderBatchRun { Replication = Replication, Keyspace = KeyspaceOf(feature) },
         Feature.LeaderItems => Items(TableMode.Global),
         Feature.PaxosItems => Items(TableMode.Agreed),
+        Feature.RegionalItems => Items(TableMode.Regional),
+        Feature.EventualItems => Items(TableMode.Eventual),
+        Feature.ExpiringItems => new ExpiryRun { Mode = random.Chance(0.5) ? TableMode.Global : TableMode.Agreed },
+        Feature.IndexedRows => new RowRun
+        {
+            Replication = Replication,
+            Workload = new() { Clients = Clients, ThinkTime = ThinkTime, HasIndex = true },
+        },
+        Feature.ExpiringRows or Feature.MaxTtl => ExpiringRows(feature),
+        Feature.Checkouts => new CheckoutRun { Replication = Replication, Keyspace = KeyspaceOf(feature), Tick = 4 * ThinkTime },
+        Feature.Events => new EventRun
+        {
+            Replication = Replication,
+            Keyspace = KeyspaceOf(feature),
+            Tick = 2 * ThinkTime,
+            IsLeaderBased = random.Chance(0.5),
+        },
+        Feature.SchemaChanges => new SchemaRun { Workload = new() { Replication = Replication, Clients = 2, ThinkTime = 32 * ThinkTime } },
+        Feature.TableChanges => new TableChangeRun { Replication = Replication },
+        Feature.Backups => new BackupRestoreRun { Replication = Replication, Schedule = backups, ThinkTime = 2 * ThinkTime, RestoredMax = 1 },
         _ => throw new ArgumentOutOfRangeException(nameof(feature)),
     };
 
@@ -116,6 +138,7 @@ internal sealed class Features(SwarmPlan plan, SeededRandom random)
         ThinkTime = ThinkTime,
         WriteConsistency = write,
         ReadConsistency = read,
+        SpeculativeRetry = random.Next(8) switch { 0 => "NEVER", 1 => "ALWAYS", 2 => "1ms", _ => null },
     };
 
     /// <param name="rule">The guarantee with blocking read repair. Without that, reads may go backwards.</param>
@@ -152,7 +175,26 @@ internal sealed class Features(SwarmPlan plan, SeededRandom random)
     /// Chooses the consistency level of batches. It is never ONE if the plan's faults can lose such writes: a batch's write that
     /// only one replica has is lost with that replica's disk, which leaves the batch partly applied.
     /// </summary>
-    private ushort LevelOfBatches() => Exclusions.Allow(Feature.WritesAtOne, plan.Faults.Cast<Enum>()) && random.Chance(0.5) ? One : Quorum;
+    private ushort LevelOfBatches() => !plan.LosesDisks && random.Chance(0.5) ? One : Quorum;
+
+    private TransientRowRun ExpiringRows(Feature feature)
+    {
+        var isLeaderBased = random.Chance(0.25);
+        return new()
+        {
+            Replication = Replication,
+            ThinkTime = ThinkTime,
+            Workload = new()
+            {
+                Keyspace = KeyspaceOf(feature),
+                IsLeaderBased = isLeaderBased,
+                Clients = Clients,
+                TimeToLive = random.Next(20, 50),
+                HasMaxTtl = feature == Feature.MaxTtl,
+                SwitchesSweeps = !isLeaderBased && random.Chance(0.6),
+            },
+        };
+    }
 
     private ItemRun Items(TableMode mode) => new()
     {
@@ -161,8 +203,9 @@ internal sealed class Features(SwarmPlan plan, SeededRandom random)
             Mode = mode,
             Clients = Clients,
             ThinkTime = ThinkTime,
-            TransactionShare = 0.2,
-            HasIndexes = random.Chance(0.3),
+            Datacenter = mode == TableMode.Regional ? $"dc{plan.DatacentersWithCopies}" : null,
+            TransactionShare = mode == TableMode.Eventual ? 0 : 0.2,
+            HasIndexes = mode != TableMode.Regional && random.Chance(0.3),
             HasStream = mode == TableMode.Global && random.Chance(0.5),
         },
     };

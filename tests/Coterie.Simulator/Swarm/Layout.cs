@@ -29,4 +29,13 @@ public enum Layout : byte
 
     /// <summary>The data centres are a round trip of 70 ms apart.</summary>
     FarApart,
+
+    /// <summary>Three machines have two nodes each.</summary>
+    SharedMachines,
+
+    /// <summary>Nodes acknowledge writes before they sync them.</summary>
+    PeriodicSync,
+
+    /// <summary>Each link between two nodes carries 200 kB per second.</summary>
+    NarrowLinks,
 }

@@ -1,9 +1,11 @@
 using System.Net;
 using Coterie.Node;
+using Coterie.Simulator.Backups;
 using Coterie.Simulator.Cluster;
 using Coterie.Simulator.Faults;
 using Coterie.Simulator.Runs;
 using Coterie.Simulator.Swarm.Past;
+using Coterie.Storage.Writer;
 
 namespace Coterie.Simulator.Swarm;
 
@@ -17,6 +19,7 @@ public sealed record SwarmRun : ClusterRun
     private static readonly TimeSpan Aftermath = TimeSpan.FromSeconds(4);
 
     private static readonly TimeSpan ClockOffsetMax = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan RepairInterval = TimeSpan.FromSeconds(20);
 
     private static readonly FaultOptions Weights = new()
     {
@@ -38,11 +41,17 @@ public sealed record SwarmRun : ClusterRun
         Remove = 3,
         Alter = 1,
         ChangeRack = 1,
+        Throttle = 2,
+        SmallDisk = 2,
+        SickNode = 3,
+        WrongClock = 2,
+        AlterDatacenters = 2,
+        Upgrade = 6,
         AsksLossRule = true,
     };
 
-    /// <summary>The faults that also strike in the cluster's past. They lose no data, and leave the members as they are.</summary>
-    private static readonly FaultKind[] FaultsOfThePast =
+    /// <summary>The faults that also strike in the cluster's past and in a takeover. They lose no data, and change no members.</summary>
+    private static readonly FaultKind[] PassingFaults =
     [
         FaultKind.Kill, FaultKind.Vanish, FaultKind.KillAll, FaultKind.Pause, FaultKind.Cut, FaultKind.CutOneWay, FaultKind.Reset,
         FaultKind.ClockStep, FaultKind.SlowDisk, FaultKind.SlowLink, FaultKind.HalfOpen, FaultKind.CutDatacenter, FaultKind.ClockAhead,
@@ -54,6 +63,8 @@ public sealed record SwarmRun : ClusterRun
     public bool IsPastOnly { get; init; }
 
     public Reduction Reduction { get; init; } = Reduction.None;
+
+    private BackupSchedule? Backups { get; init; }
 
     public SwarmPlan PlanOf(ulong seed) => new(seed, IsPastOnly, Reduction.Without);
 
@@ -69,12 +80,15 @@ public sealed record SwarmRun : ClusterRun
     protected override ClusterRun For(ulong seed)
     {
         var plan = PlanOf(seed);
+        var backups = plan.Has(Feature.Backups) && !IsPastOnly ? new BackupSchedule(TimeSpan.FromSeconds(plan.Sweeps ? 45 : 12)) : null;
+        var cluster = plan.Has(FaultKind.Upgrade) ? RollingUpgrade.Before(ClusterOf(plan)) : ClusterOf(plan);
         return this with
         {
-            Cluster = ClusterOf(plan),
-            Faults = FaultsOf(plan),
+            Backups = backups,
+            Cluster = backups?.AddTo(cluster) ?? cluster,
+            Faults = IsPastOnly ? FaultsOf(plan) with { Only = new HashSet<FaultKind>() } : FaultsOf(plan),
             HasHints = plan.Has(Layout.WithHints),
-            Span = Reduction.Shorten(plan.Has(Feature.SweptRows) ? TimeSpan.FromMinutes(3) : Span),
+            Span = Reduction.Shorten(plan.Sweeps ? TimeSpan.FromMinutes(3) : Span),
         };
     }
 
@@ -82,9 +96,11 @@ public sealed record SwarmRun : ClusterRun
     {
         var plan = PlanOf(cluster.Simulation.Seed);
         report.Chosen = $"{plan}\nfaults last {Span}";
+        new MetadataUse(cluster).Watch();
         if (plan.Past.Count > 0)
         {
-            RunPast(cluster, faults, plan);
+            new PastRun(cluster, PassingFaultsOf(cluster, faults, plan), plan.Past).Run();
+            (cluster.Simulation.Network.StallChance, cluster.Simulation.Network.ResetChance) = (Faults.StallChance, Faults.LossChance);
         }
 
         if (IsPastOnly)
@@ -94,9 +110,13 @@ public sealed record SwarmRun : ClusterRun
         }
 
         var random = cluster.Simulation.RandomStream("swarm");
-        var workloads = plan.Features.SelectMany(new Features(plan, random).Of).ToList().ConvertAll(placed => Start(cluster, placed));
+        var workloads = plan.Features.SelectMany(new Features(plan, random, Backups).Of).ToList().ConvertAll(one => Start(cluster, plan, one));
         faults.RunFor(Span);
         faults.HealAll();
+        if (plan.Has(FaultKind.Upgrade) && random.Chance(0.7))
+        {
+            faults.Upgrade.Finish(HealLimit);
+        }
 
         // Usually let the clients go on after healing. Moves and recoveries often end only now, and some mistakes show in the
         // writes after them. But those writes can hide other mistakes, so some runs omit them.
@@ -120,15 +140,20 @@ public sealed record SwarmRun : ClusterRun
             cluster.DisksLost++;
         }
 
-        report.Pairs = Pair.Of(Check(cluster, workloads, report), faults.Injected, plan.Layouts);
+        var injected = faults.Injected.ToList();
+        if (plan.Has(FaultKind.TakeOver) && new LostMajority(cluster, PassingFaultsOf(cluster, faults, plan)).TryRun(2.5 * RepairInterval))
+        {
+            injected.Add(FaultKind.TakeOver);
+        }
+
+        report.Pairs = Pair.Of(Check(cluster, workloads, report), injected, plan.Layouts);
     }
 
     /// <summary>Checks the workloads until one fails. Returns the features that were checked and had successful requests.</summary>
     private static HashSet<Feature> Check(SimulatedCluster cluster, List<Running> workloads, RunReport report)
     {
-        // Some checks count the whole cluster's differing reads. They come last, when feeds and transactions have stopped reading.
         HashSet<Feature> met = [];
-        foreach (var (placed, nodes, started) in workloads.OrderBy(static one => one.Placed.Run is CounterRun or RowRun or CollectionRun))
+        foreach (var (placed, nodes, started) in workloads.OrderBy(static one => TurnOf(one.Placed.Run)))
         {
             nodes.Clear();
             nodes.AddRange(NodesIn(cluster, placed.Sites));
@@ -151,6 +176,17 @@ public sealed record SwarmRun : ClusterRun
     }
 
     /// <summary>
+    /// The place of a workload's check in the order. Some count the whole cluster's differing reads, so they wait until feeds and
+    /// transactions have stopped reading. The check of backups abandons the cluster.
+    /// </summary>
+    private static int TurnOf(WorkloadRun run) => run switch
+    {
+        CounterRun or RowRun or CollectionRun => 1,
+        BackupRestoreRun => 2,
+        _ => 0,
+    };
+
+    /// <summary>
     /// Sets all clocks to the same time, ahead of the fastest clock. Transactions that were begun by that clock would otherwise
     /// take minutes to become overdue.
     /// </summary>
@@ -162,19 +198,19 @@ public sealed record SwarmRun : ClusterRun
         }
     }
 
-    private void RunPast(SimulatedCluster cluster, FaultPlan faults, SwarmPlan plan)
+    /// <summary>Returns the faults that accompany an operator's work. They are healed more often, because that needs nodes to serve.</summary>
+    private FaultPlan PassingFaultsOf(SimulatedCluster cluster, FaultPlan faults, SwarmPlan plan)
     {
-        // The past heals its faults more often than the workloads' plan does, because most of its events need some nodes to serve.
-        var chosen = plan.Faults.Intersect(FaultsOfThePast).ToHashSet();
+        var chosen = plan.Faults.Intersect(PassingFaults).ToHashSet();
         var options = Faults with { Only = chosen, Repair = 4 + (6 * chosen.Count), PauseMax = TimeSpan.FromSeconds(0.5) };
-        new PastRun(cluster, new FaultPlan(cluster, options, faults.Done), plan.Past).Run();
-        (cluster.Simulation.Network.StallChance, cluster.Simulation.Network.ResetChance) = (Faults.StallChance, Faults.LossChance);
+        return new FaultPlan(cluster, options, faults.Done);
     }
 
-    private Running Start(SimulatedCluster cluster, PlacedWorkload placed)
+    private Running Start(SimulatedCluster cluster, SwarmPlan plan, PlacedWorkload placed)
     {
         var nodes = NodesIn(cluster, placed.Sites);
-        return new(placed, nodes, (placed.Run with { Span = Span, HealLimit = HealLimit }).Start(cluster, nodes));
+        var run = placed.Run with { Span = Span, HealLimit = HealLimit, ExpectsEqualReplies = !plan.Has(Limit.ReadPage) };
+        return new(placed, nodes, run.Start(cluster, nodes));
     }
 
     /// <summary>The addresses of the nodes in these data centres, or of all nodes if none is left there.</summary>
@@ -186,7 +222,9 @@ public sealed record SwarmRun : ClusterRun
 
     private SimulatedClusterOptions ClusterOf(SwarmPlan plan) => Cluster with
     {
-        Nodes = plan.Nodes,
+        Nodes = plan.Machines,
+        NodesPerMachine = plan.Nodes / plan.Machines,
+        LinkRate = plan.Has(Layout.NarrowLinks) ? 200_000 : null,
         Datacenters = plan.Datacenters,
         Distance = TimeSpan.FromMilliseconds(plan.Has(Layout.FarApart) ? 35 : 0),
         // Nodes are assigned to racks and to data centres in turn, so equal numbers would give each data centre one rack.
@@ -199,9 +237,11 @@ public sealed record SwarmRun : ClusterRun
     {
         // Only sweeps need anti-entropy every few seconds. With many tables and nodes, it would take most of a run's time.
         options = Hurried.Members(options);
-        options = plan.Has(Feature.SweptRows)
-            ? Hurried.Repair(options)
-            : options with { Repair = options.Repair with { Interval = TimeSpan.FromSeconds(20) } };
+        options = plan.Sweeps
+            ? Hurried.Repair(options) with { Groups = options.Groups with { SweepInterval = RepairInterval } }
+            : options with { Repair = options.Repair with { Interval = RepairInterval } };
+        options = plan.Limits.Aggregate(options, static (node, small) => SmallLimits.Apply(node, small.Limit, small.Size));
+        options = plan.Has(Layout.PeriodicSync) ? options with { Writer = options.Writer with { Sync = SyncMode.Periodic } } : options;
         return plan.Has(Layout.ClocksApart) ? OwnClocks.Follow(options) : options;
     }
 
@@ -209,12 +249,18 @@ public sealed record SwarmRun : ClusterRun
     {
         Only = plan.Faults.ToHashSet(),
         Repair = 2 + (plan.Faults.Count() * 3 / 2),
-        PauseMax = TimeSpan.FromSeconds(plan.Has(Feature.SweptRows) ? 5 : 1),
+        PauseMax = TimeSpan.FromSeconds(plan.Sweeps ? 5 : 1),
+
+        // Replicas sweep by max_ttl alone only while another is away for longer.
+        AwayMax = plan.Has(Feature.MaxTtl) ? TimeSpan.FromSeconds(100) : Weights.AwayMax,
         NodesMax = plan.Nodes + 1,
-        CopiesMin = plan.HasAny(FaultKind.LoseStore, FaultKind.OldDisk, FaultKind.Remove) ? plan.Copies : 1,
+        CopiesMin = plan.LosesDisks ? plan.Copies : 1,
         CopiesMax = plan.Datacenters == 1 ? 4 : 3,
         SparesBatches = plan.Has(Feature.LoggedBatches),
-        SparesDatacenters = plan.HasAny(Feature.LocalQuorum, Feature.EachQuorum, Feature.LocalSerial),
+        SparesDatacenters = plan.HasLocalLevels,
+        AlteredDatacenter = $"dc{plan.Datacenters}",
+        KeepsDatacenters = plan.LosesDisks || (plan.HasLocalLevels && !plan.Has(Layout.DatacenterWithoutCopies)),
+        LosesUnsyncedWrites = plan.Has(Layout.PeriodicSync),
     };
 
     /// <param name="Nodes">The addresses that the clients use. They are updated before the check, because nodes have come and gone.</param>

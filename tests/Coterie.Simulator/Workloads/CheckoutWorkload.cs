@@ -23,14 +23,14 @@ public enum CheckoutMistake
 /// Simulates devices that share one customer's <see cref="CartStore"/> at ONE. They check out stale views of the cart, reuse each
 /// other's order ids with different views, and crash during checkouts. Each line has a different product, which identifies it.
 /// </summary>
-public sealed class CheckoutWorkload(SimulatedCluster cluster, CheckoutMistake mistake)
+public sealed class CheckoutWorkload(SimulatedCluster cluster, string keyspace, TimeSpan tick, CheckoutMistake mistake)
 {
     private const int Devices = 4;
     private const string Customer = "c";
 
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(5);
 
-    private readonly DotNetClients _clients = new(cluster, ClientKind.DotNet, keyspace: "sim");
+    private readonly DotNetClients _clients = new(cluster, ClientKind.DotNet, keyspace) { Settings = "Local Datacenter=dc1" };
     private readonly Random _random = cluster.Simulation.RandomStream("checkouts");
     private readonly List<SimulatedMachine> _machines = [];
     private readonly HashSet<string> _added = [];
@@ -45,10 +45,10 @@ public sealed class CheckoutWorkload(SimulatedCluster cluster, CheckoutMistake m
 
     public int Failed { get; private set; }
 
-    public void Start()
+    public void Start(Replication replication)
     {
         _supervisor = MachineOf(0).Start();
-        cluster.Simulation.Run(_supervisor, CreateAsync, Limit);
+        cluster.Simulation.Run(_supervisor, () => CreateAsync(replication), Limit);
         _machines.AddRange(Enumerable.Range(1, Devices).Select(MachineOf));
         _machines.ForEach(StartDevice);
     }
@@ -86,10 +86,10 @@ public sealed class CheckoutWorkload(SimulatedCluster cluster, CheckoutMistake m
     private CartStore StoreOf(SimulatedProcess process, Consistency level) =>
         new(_clients.Of(process), options: new() { Consistency = level, Timeout = TimeSpan.FromSeconds(3) }) { OrdersTable = "orders" };
 
-    private async Task CreateAsync()
+    private async Task CreateAsync(Replication replication)
     {
-        var replication = CqlStatement.FromText(Replication.Three.ToString());
-        await _clients.Of(_supervisor).ExecuteAsync($"CREATE KEYSPACE IF NOT EXISTS sim WITH replication = {replication}");
+        var statement = $"CREATE KEYSPACE IF NOT EXISTS {keyspace} WITH replication = {replication}";
+        await _clients.Of(_supervisor).ExecuteAsync(CqlStatement.FromText(statement));
         await StoreOf(_supervisor, Consistency.Quorum).CreateTableAsync();
     }
 
@@ -136,7 +136,8 @@ public sealed class CheckoutWorkload(SimulatedCluster cluster, CheckoutMistake m
         var seen = await store.ReadAsync(Customer);
 
         // All devices act at the same ticks, so that they race.
-        await Task.Delay(TimeSpan.FromMilliseconds(500 - (cluster.Simulation.Now.Milliseconds % 500)), process.Time);
+        var sinceStart = (long)cluster.Simulation.Now.TotalMilliseconds;
+        await Task.Delay(TimeSpan.FromMilliseconds(tick.TotalMilliseconds - (sinceStart % tick.TotalMilliseconds)), process.Time);
         if (_random.Next(5) == 0 && seen.Lines is [var first, ..])
         {
             _mayBeRemoved.Add(first.Sku);

@@ -41,7 +41,14 @@ internal sealed class DynamoClients
 
     public bool AreStopping => _clients.AreStopping;
 
-    public SimulatedNode AnyNode() => _cluster.Nodes[_random.Next(_cluster.Nodes.Count)];
+    /// <summary>The data centre whose nodes the clients use; null for all.</summary>
+    public string? Datacenter { get; init; }
+
+    public SimulatedNode AnyNode()
+    {
+        var nodes = _cluster.Nodes.Where(node => node.Datacenter == Datacenter).ToList() is [_, ..] near ? near : _cluster.Nodes;
+        return nodes[_random.Next(nodes.Count)];
+    }
 
     /// <param name="thinkTime">The maximum pause between two actions.</param>
     public void Start(Func<DynamoClient, Task> act, TimeSpan thinkTime) => _clients.Start(async (process, _) =>

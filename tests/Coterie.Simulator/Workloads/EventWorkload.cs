@@ -22,7 +22,7 @@ public enum EventMistake
 /// Instances append numbered events to a few streams of an <see cref="EventStore{T}"/>, and share a subscription that copies them into
 /// a projection. They crash and ask for rebuilds, and some events fail for a while.
 /// </summary>
-public sealed class EventWorkload(SimulatedCluster cluster, bool isLeaderBased, EventMistake mistake)
+public sealed class EventWorkload(SimulatedCluster cluster, string keyspace, TimeSpan tick, bool isLeaderBased, EventMistake mistake)
 {
     private const int Instances = 3;
     private const int FailingEvery = 23;
@@ -32,13 +32,14 @@ public sealed class EventWorkload(SimulatedCluster cluster, bool isLeaderBased, 
     private static readonly TimeSpan FailingSpan = TimeSpan.FromSeconds(2);
     private static readonly JsonTypeInfo<int> Json = (JsonTypeInfo<int>)JsonSerializerOptions.Default.GetTypeInfo(typeof(int));
 
-    private readonly DotNetClients _clients = new(cluster, ClientKind.DotNet, keyspace: "sim");
+    private readonly DotNetClients _clients = new(cluster, ClientKind.DotNet, keyspace) { Settings = "Local Datacenter=dc1" };
     private readonly Random _random = cluster.Simulation.RandomStream("events");
     private readonly Dictionary<string, List<int>> _projection = Streams.ToDictionary(static name => name, static _ => new List<int>());
     private readonly Dictionary<int, (string Stream, long Version)> _acknowledged = [];
     private readonly Dictionary<int, TimeSpan> _firstFailed = [];
     private readonly HashSet<int> _refused = [];
     private readonly List<string> _violations = [];
+    private readonly List<SimulatedMachine> _machines = [];
     private SimulatedProcess _supervisor = null!;
     private int _lastEvent;
     private bool _isStopping;
@@ -47,22 +48,25 @@ public sealed class EventWorkload(SimulatedCluster cluster, bool isLeaderBased, 
 
     public int Failed { get; private set; }
 
-    public void Start()
+    public void Start(Replication replication)
     {
         _supervisor = MachineOf(0).Start();
-        cluster.Simulation.Run(_supervisor, CreateAsync, Limit);
-        Enumerable.Range(1, Instances).Select(MachineOf).ToList().ForEach(StartInstance);
+        cluster.Simulation.Run(_supervisor, () => CreateAsync(replication), Limit);
+        _machines.AddRange(Enumerable.Range(1, Instances).Select(MachineOf));
+        _machines.ForEach(StartInstance);
     }
 
     /// <summary>Ends the appends and the crashes. The subscription goes on.</summary>
     public void Stop() => _isStopping = true;
 
+    /// <summary>Waits for the subscription to catch up, and ends it.</summary>
     /// <returns>The first violation; null if there is none.</returns>
     public string? Check()
     {
         var stored = cluster.Simulation.Run(_supervisor, () => _clients.Of(_supervisor).RetryAsync(ReadAllAsync, default), Limit);
         var places = stored.ToLookup(static one => one.Data, static one => (one.Stream, one.Version));
         cluster.Simulation.RunUntil(() => Streams.All(IsProjected), Limit);
+        _machines.ForEach(static machine => machine.Crash(silent: false));
         string[] violations =
         [
             .. _violations,
@@ -100,11 +104,11 @@ public sealed class EventWorkload(SimulatedCluster cluster, bool isLeaderBased, 
         },
     };
 
-    private async Task CreateAsync()
+    private async Task CreateAsync(Replication replication)
     {
-        var settings = Replication.Three + (isLeaderBased ? " AND consistency = 'global'" : "");
-        await _clients.Of(_supervisor).ExecuteAsync(
-            $"CREATE KEYSPACE IF NOT EXISTS sim WITH replication = {CqlStatement.FromText(settings)}");
+        var statement = $"CREATE KEYSPACE IF NOT EXISTS {keyspace} WITH replication = {replication}"
+            + (isLeaderBased ? " AND consistency = 'global'" : "");
+        await _clients.Of(_supervisor).ExecuteAsync(CqlStatement.FromText(statement));
         await StoreOf(_supervisor).CreateTableAsync();
         await SubscriptionOf(_supervisor).CreateTablesAsync();
     }
@@ -154,7 +158,8 @@ public sealed class EventWorkload(SimulatedCluster cluster, bool isLeaderBased, 
         long? expected = _random.Next(2) == 0 ? null : await store.VersionAsync(stream);
 
         // All instances act at the same ticks, so that they race.
-        await Task.Delay(TimeSpan.FromMilliseconds(250 - (cluster.Simulation.Now.Milliseconds % 250)), process.Time);
+        var sinceStart = (long)cluster.Simulation.Now.TotalMilliseconds;
+        await Task.Delay(TimeSpan.FromMilliseconds(tick.TotalMilliseconds - (sinceStart % tick.TotalMilliseconds)), process.Time);
         if (_random.Next(60) == 0)
         {
             _supervisor.Post(async () => await CrashSoonAsync(machine));

@@ -31,7 +31,7 @@ internal sealed class ItemWorkload
     public ItemWorkload(SimulatedCluster cluster, ItemWorkloadOptions options)
     {
         (_cluster, _options, _random) = (cluster, options, cluster.Simulation.RandomStream("items"));
-        Clients = new DynamoClients(cluster, _random, options.Clients);
+        Clients = new DynamoClients(cluster, _random, options.Clients) { Datacenter = options.Datacenter };
         Follower = options.HasStream ? new StreamFollower(cluster, Clients, _random, options.SwitchShare) : null;
     }
 
@@ -145,7 +145,9 @@ internal sealed class ItemWorkload
     /// <summary>Runs a transaction. If it has a token, retries it on any node while its outcome is unknown, as one operation.</summary>
     private async Task TransactWriteAsync(DynamoClient client, int round)
     {
-        var (id, invoked, hasToken, steps) = (++_lastId, Now, _random.Chance(0.6), Array.ConvertAll(DrawKeys(), key => DrawStep(round, key, isInTransaction: true)));
+        // In a regional table, a token with an unknown outcome stays in progress for longer than a run lasts.
+        var (id, invoked, hasToken) = (++_lastId, Now, _random.Chance(0.6) && _options.Mode != TableMode.Regional);
+        var steps = Array.ConvertAll(DrawKeys(), key => DrawStep(round, key, isInTransaction: true));
         var actions = $"'TransactItems':[{string.Join(',', steps.Select(step => $"{{'{ItemRequests.NameOf(step.Effect)}':{{{ItemRequests.Action(round, step, id)}}}}}"))}]";
         var isUnknown = false;
         for (var attempt = 1; attempt <= (hasToken ? AttemptsMax : 1); attempt++)

@@ -7,6 +7,9 @@ public sealed record ItemWorkloadOptions
 {
     public TableMode Mode { get; init; }
 
+    /// <summary>The data centre of all clients; null for any. A regional table is linearizable only within one.</summary>
+    public string? Datacenter { get; init; }
+
     public int Clients { get; init; } = 5;
 
     /// <summary>The maximum pause between two requests of a client.</summary>

@@ -57,11 +57,12 @@ public sealed class RegisterWorkload
     public void CreateTable(Replication replication, string readRepair, TimeSpan limit)
     {
         var kind = _options.Timestamps == TimestampSource.Leader ? " AND consistency = 'global'" : "";
-        var timestamps = _options.Timestamps == TimestampSource.Server ? " AND timestamps = 'server'" : "";
+        var further = (_options.Timestamps == TimestampSource.Server ? " AND timestamps = 'server'" : "")
+            + (_options.SpeculativeRetry is { } retry ? $" AND speculative_retry = '{retry}'" : "");
         string[] statements =
         [
             $"CREATE KEYSPACE IF NOT EXISTS {_options.Keyspace} WITH replication = {replication}{kind}",
-            $"CREATE TABLE IF NOT EXISTS {Table} (k int, c text, v text, PRIMARY KEY (k, c)) WITH read_repair = '{readRepair}'{timestamps}",
+            $"CREATE TABLE IF NOT EXISTS {Table} (k int, c text, v text, PRIMARY KEY (k, c)) WITH read_repair = '{readRepair}'{further}",
         ];
         _clients.Prepare(statements, RegisterWorkloadOptions.Quorum, limit);
     }

@@ -32,6 +32,9 @@ public sealed record RegisterWorkloadOptions
 
     public int Clients { get; init; } = 5;
 
+    /// <summary>The table's <c>speculative_retry</c>; null for the default.</summary>
+    public string? SpeculativeRetry { get; init; }
+
     public int Keys { get; init; } = 4;
 
     public double WriteShare { get; init; } = 0.5;

@@ -9,11 +9,16 @@ namespace Coterie.Simulator.Workloads;
 /// <summary>Runs one paged SELECT and records in the history both the rows that it returns and those that it skips.</summary>
 internal sealed class RowScan(Simulation simulation, RowWorkloadOptions options, RowHistory history, string table)
 {
+    public const int Groups = 3;
+
     private readonly HashSet<RowKey> _seen = [];
     private readonly List<RowKey> _order = [];
 
     /// <summary>The partition to scan, or null for the whole table.</summary>
     public int? Partition { get; init; }
+
+    /// <summary>The group for which the whole table is searched, or null for all rows.</summary>
+    public int? Group { get; init; }
 
     public bool IsReverse { get; init; }
 
@@ -28,7 +33,10 @@ internal sealed class RowScan(Simulation simulation, RowWorkloadOptions options,
 
     private string Statement => $"SELECT p, c, v FROM {table}"
         + (Partition is { } partition ? $" WHERE p = {partition}{(IsReverse ? " ORDER BY c DESC" : "")}" : "")
+        + (Group is { } group ? $" WHERE g = {group} ALLOW FILTERING" : "")
         + (Limit > 0 ? $" LIMIT {Limit}" : "");
+
+    public static int GroupOf(string value) => value[^1] % Groups;
 
     /// <summary>Fetches pages until the last one or a failure, and returns the last answer.</summary>
     public async Task<CqlAnswer> RunAsync(CqlClient connection, ushort consistency)
@@ -68,7 +76,9 @@ internal sealed class RowScan(Simulation simulation, RowWorkloadOptions options,
             Wrong ??= WrongPlace(key);
             _seen.Add(key);
             _order.Add(key);
-            history.Observe(key, Encoding.UTF8.GetString(row[2] ?? []), invoked, simulation.NowTicks);
+            var value = Encoding.UTF8.GetString(row[2] ?? []);
+            Wrong ??= IsPassedOver(value) ? $"{key} has {value}, which is of another group: {Statement}" : null;
+            history.Observe(key, value, invoked, simulation.NowTicks);
         }
 
         if (Limit > 0 && _order.Count > Limit)
@@ -86,6 +96,8 @@ internal sealed class RowScan(Simulation simulation, RowWorkloadOptions options,
             PassOverTable(begun);
         }
     }
+
+    private bool IsPassedOver(string value) => Group is { } group && GroupOf(value) != group;
 
     private string? WrongPlace(RowKey key)
     {
@@ -129,7 +141,7 @@ internal sealed class RowScan(Simulation simulation, RowWorkloadOptions options,
             {
                 if (new RowKey(partition, row) is var key && !_seen.Contains(key))
                 {
-                    history.Observe(key, null, begun, simulation.NowTicks);
+                    history.Observe(key, null, begun, simulation.NowTicks, IsPassedOver);
                 }
             }
         }

@@ -13,6 +13,7 @@ namespace Coterie.Simulator.Workloads;
 public sealed class RowWorkload
 {
     private const string Table = "sim.rows";
+    private const string CreateIndex = $"CREATE INDEX IF NOT EXISTS by_group ON {Table} (g)";
     private const int ClientsMax = 16;
 
     private readonly Simulation _simulation;
@@ -51,7 +52,9 @@ public sealed class RowWorkload
         string[] statements =
         [
             $"CREATE KEYSPACE IF NOT EXISTS sim WITH replication = {replication}",
-            $"CREATE TABLE IF NOT EXISTS {Table} (p int, c int, v text, PRIMARY KEY (p, c)) WITH read_repair = '{_options.ReadRepair}' AND gc_grace_seconds = {_options.GraceSeconds}",
+            $"CREATE TABLE IF NOT EXISTS {Table} (p int, c int, v text, {(_options.HasIndex ? "g int, " : "")}PRIMARY KEY (p, c)) "
+                + $"WITH read_repair = '{_options.ReadRepair}' AND gc_grace_seconds = {_options.GraceSeconds}",
+            .. _options.HasIndex && _random.Chance(0.5) ? [CreateIndex] : Array.Empty<string>(),
         ];
         foreach (var statement in statements)
         {
@@ -88,20 +91,34 @@ public sealed class RowWorkload
         int?[] partitions = [.. Enumerable.Range(0, _options.Partitions), null];
         foreach (var partition in partitions)
         {
-            _simulation.Run(_clients[0], () => InsistAsync(partition, limit), limit * 2);
+            _simulation.Run(_clients[0], () => InsistAsync(partition, group: null, limit), limit * 2);
+        }
+    }
+
+    /// <summary>Searches for each group at ALL, if rows have groups. Call it after healing.</summary>
+    public void SearchAll(TimeSpan limit)
+    {
+        foreach (var group in Enumerable.Range(0, _options.HasIndex ? RowScan.Groups : 0))
+        {
+            _simulation.Run(_clients[0], () => InsistAsync(partition: null, group, limit), limit * 2);
         }
     }
 
     /// <returns>A description of the violation, or null if there is none.</returns>
     public string? Check() => _wrong ?? _history.Check(_options.ReadRepair == "BLOCKING" ? RegisterRule.Begin : RegisterRule.Recency);
 
-    private async Task InsistAsync(int? partition, TimeSpan limit)
+    private async Task InsistAsync(int? partition, int? group, TimeSpan limit)
     {
         var end = _simulation.NowTicks + limit.Ticks;
         for (var attempt = 0; ; attempt++)
         {
             var connection = new CqlClient(_clients[0], _nodes[attempt % _nodes.Count]);
-            var scan = new RowScan(_simulation, _options, _history, Table) { Partition = partition, PageSize = _options.PageSizeMax };
+            var scan = new RowScan(_simulation, _options, _history, Table)
+            {
+                Partition = partition,
+                Group = group,
+                PageSize = _options.PageSizeMax,
+            };
             var answer = await scan.RunAsync(connection, RegisterWorkloadOptions.All);
             connection.Close();
             _wrong ??= scan.Wrong;
@@ -127,7 +144,12 @@ public sealed class RowWorkload
         {
             var connection = connections[_random.Next(connections.Length)];
             var draw = _random.NextDouble();
-            if (draw < _options.ScanShare)
+            if (_options.HasIndex && _random.Chance(0.02))
+            {
+                var change = _random.Chance(0.75) ? CreateIndex : "DROP INDEX IF EXISTS sim.by_group";
+                Count(await connection.QueryAsync(new CqlRequest(change, RegisterWorkloadOptions.Quorum), _options.RequestTimeout), change);
+            }
+            else if (draw < _options.ScanShare)
             {
                 await ScanAsync(connection);
             }
@@ -144,9 +166,11 @@ public sealed class RowWorkload
 
     private async Task ScanAsync(CqlClient connection)
     {
-        var isTable = _random.Chance(_options.TableScanShare);
+        int? group = _options.HasIndex && _random.Chance(0.5) ? _random.Next(RowScan.Groups) : null;
+        var isTable = group is not null || _random.Chance(_options.TableScanShare);
         var scan = new RowScan(_simulation, _options, _history, Table)
         {
+            Group = group,
             Partition = isTable ? null : _random.Next(_options.Partitions),
             IsReverse = !isTable && _random.Chance(0.3),
             Limit = isTable || _random.Chance(0.5) ? 0 : _random.Next(1, _options.Rows),
@@ -166,7 +190,7 @@ public sealed class RowWorkload
             : _random.Chance(0.6) ? (start, Math.Min(_options.Rows, start + _random.Next(2, 6)))
             : (0, _options.Rows);
         var value = isDeletion ? null : $"v{_sequence++:x5}";
-        var statement = value is not null ? $"INSERT INTO {Table} (p, c, v) VALUES ({partition}, {first}, '{value}')"
+        var statement = value is not null ? Insertion(partition, first, value)
             : $"DELETE FROM {Table} WHERE p = {partition}" + (after == first + 1 ? $" AND c = {first}"
                 : after - first == _options.Rows ? ""
                 : $" AND c >= {first} AND c < {after}");
@@ -183,6 +207,10 @@ public sealed class RowWorkload
             _history.NotApplied(change);
         }
     }
+
+    private string Insertion(int partition, int row, string value) => _options.HasIndex
+        ? $"INSERT INTO {Table} (p, c, v, g) VALUES ({partition}, {row}, '{value}', {RowScan.GroupOf(value)})"
+        : $"INSERT INTO {Table} (p, c, v) VALUES ({partition}, {row}, '{value}')";
 
     private void Count(CqlAnswer answer, string statement)
     {

@@ -17,6 +17,12 @@ public sealed record RowWorkloadOptions
     /// <summary>The fraction of scans that cover the whole table instead of one partition.</summary>
     public double TableScanShare { get; init; } = 0.2;
 
+    /// <summary>
+    /// Whether rows have a group, by which half of the scans search. Its index is dropped and created again during the run, so searches
+    /// also filter without it.
+    /// </summary>
+    public bool HasIndex { get; init; }
+
     public int PageSizeMax { get; init; } = 7;
 
     public string ReadRepair { get; init; } = "BLOCKING";

@@ -55,7 +55,7 @@ public sealed class SchemaWorkload
     public int WritesTooEarly { get; private set; }
 
     public void CreateKeyspace(TimeSpan limit) => _clients.Prepare(
-        [$"CREATE KEYSPACE IF NOT EXISTS {Keyspace} WITH replication = {{'class': 'SimpleStrategy', 'replication_factor': 3}}"], Level, limit);
+        [$"CREATE KEYSPACE IF NOT EXISTS {Keyspace} WITH replication = {_options.Replication}"], Level, limit);
 
     public void Start() => _clients.Start((client, _) => RunClientAsync(client));
 

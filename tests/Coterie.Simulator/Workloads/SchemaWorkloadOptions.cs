@@ -3,6 +3,8 @@ namespace Coterie.Simulator.Workloads;
 /// <summary>Options for the schema workload.</summary>
 public sealed record SchemaWorkloadOptions
 {
+    public Replication Replication { get; init; } = Replication.Three;
+
     public int Clients { get; init; } = 4;
 
     /// <summary>The fraction of changes that race with other clients for a table name.</summary>

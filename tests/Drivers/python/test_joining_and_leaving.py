@@ -8,7 +8,6 @@ from coterie_cluster import Cluster, wait_until
 from load import Load
 
 
-@pytest.mark.long
 def test_three_nodes_join_and_the_first_three_leave_and_no_request_fails(connect):
     with Cluster() as cluster:
         first = list(cluster.nodes)

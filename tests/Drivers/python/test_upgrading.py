@@ -5,6 +5,7 @@ import subprocess
 
 import pytest
 
+from cassandra import ConsistencyLevel
 from cassandra.query import SimpleStatement
 
 from coterie_cluster import COTERIE, ROOT, Cluster, wait_until
@@ -14,20 +15,27 @@ REPLICATION = "{'class': 'SimpleStrategy', 'replication_factor': 3}"
 
 NEWEST_LEVEL = 12
 
+DOCUMENTS = {key: json.dumps({"key": key, "lines": ["the same text compresses well"] * 20}) for key in range(50)}
 
-@pytest.mark.long
+ZSTANDARD_FRAME = bytes.fromhex("28b52ffd")
+
+
 @pytest.mark.parametrize("version, level", [("0.12.0", 11)])
 def test_nodes_are_replaced_one_by_one_and_back_and_no_request_fails(connect, version, level):
-    released = subprocess.run([str(ROOT / "tests/released.sh"), version], check=True, stdout=subprocess.PIPE, text=True).stdout.strip()
+    released = program_of(version)
     with Cluster(program=released) as cluster:
         session = connect(cluster.contact).connect()
         session.execute(f"CREATE KEYSPACE agreed WITH replication = {REPLICATION} AND consistency = 'global'")
         session.execute("CREATE TABLE agreed.writes (id timeuuid PRIMARY KEY)")
+        session.execute(f"CREATE KEYSPACE kept WITH replication = {REPLICATION}")
+        session.execute("CREATE TABLE kept.documents (key int PRIMARY KEY, body text)")
         with Load([node.address for node in cluster.nodes]) as load:
             replace_one_by_one(cluster, COTERIE, load)
             schema_agrees(cluster, connect)
             assert format_of(cluster)["level"] == level
+            compact_documents(cluster, cluster.nodes[0], load.session)
             replace_one_by_one(cluster, released, load)
+            every_node_reads_the_documents(load.session)
             replace_one_by_one(cluster, COTERIE, load)
             if level < NEWEST_LEVEL:
                 raised = coterie(cluster, "raise")
@@ -44,6 +52,43 @@ def test_nodes_are_replaced_one_by_one_and_back_and_no_request_fails(connect, ve
                 load.check_everything_acknowledged_is_there(connect(node.address).connect())
         if level < NEWEST_LEVEL:
             the_version_before_is_refused(cluster, released, level, connect, load)
+
+
+def program_of(version):
+    built = subprocess.run([str(ROOT / "tests/released.sh"), version], capture_output=True, text=True)
+    if "is no version or commit that this clone has" in built.stderr:
+        pytest.skip("this clone lacks the history of the last release")
+    assert built.returncode == 0, built.stderr
+    return built.stdout.strip()
+
+
+def compact_documents(cluster, node, session):
+    """Each restart writes a table file, and a few of those are compacted into the last level, which has another compression."""
+    def compacted():
+        return {path.name for path in node.directory.glob("**/store/*.sst") if ZSTANDARD_FRAME in read_if_present(path)}
+
+    earlier = compacted()
+    for _ in range(8):
+        for row in DOCUMENTS.items():
+            insert = "INSERT INTO kept.documents (key, body) VALUES (%s, %s)"
+            session.execute(SimpleStatement(insert, consistency_level=ConsistencyLevel.ALL, is_idempotent=True), row)
+        if compacted() - earlier:
+            return
+        node.replace(COTERIE)
+        wait_until(lambda: see_all_alive(cluster), 30, "the nodes do not see one another after a restart")
+    pytest.fail("the node has compacted no file")
+
+
+def read_if_present(path):
+    try:
+        return path.read_bytes()
+    except FileNotFoundError:
+        return b""
+
+
+def every_node_reads_the_documents(session):
+    select = SimpleStatement("SELECT key, body FROM kept.documents", consistency_level=ConsistencyLevel.ALL, is_idempotent=True)
+    assert dict(tuple(row) for row in session.execute(select)) == DOCUMENTS
 
 
 def the_version_before_is_refused(cluster, released, level, connect, load):

@@ -1,0 +1,56 @@
+using Coterie.Node;
+using Coterie.Simulator.Kernel;
+
+namespace Coterie.Simulator.Swarm;
+
+/// <summary>The sizes to which a seed shrinks the nodes' limits.</summary>
+internal static class SmallLimits
+{
+    /// <summary>The bytes that stand for one further row or entry, in limits that count bytes.</summary>
+    private const int RowBytes = 128;
+
+    /// <summary>The writes that a node queues at once when it begins to repair. With a shorter queue, it would always be overloaded.</summary>
+    private const int BurstWrites = 16;
+
+    /// <summary>The number of rows, entries or requests that the limit allows. It does not depend on the plan's other limits.</summary>
+    public static int SizeOf(Limit limit, ulong seed) =>
+        new SeededRandom(seed, $"limit {limit}") is var random && random.Chance(0.4) ? 1 : random.Next(2, 17);
+
+    public static NodeOptions Apply(NodeOptions node, Limit limit, int size)
+    {
+        var (bytes, steps, raft) = (1 + ((size - 1) * RowBytes), node.Steps, node.Groups.Raft);
+        return limit switch
+        {
+            Limit.ReadPage => node with { Steps = steps with { ReadEntries = size } },
+            Limit.SweepPass => node with { Steps = steps with { SweptLeaves = size, SweptPassEntries = size } },
+            Limit.SweepStep => node with { Steps = steps with { SweptEntries = size, DroppedColumnRows = size } },
+            Limit.IndexStep => node with
+            {
+                Steps = steps with { IndexedRows = size, SweptIndexEntries = size },
+                Indexes = node.Indexes with { SweptEntriesMin = size },
+            },
+            Limit.RepairSummary => node with { Steps = steps with { SummarizedRows = size + 1 } },
+            Limit.CopiedPage => node with { Steps = steps with { CopiedBytes = bytes } },
+            Limit.HintChunk => node with { Steps = steps with { Hints = size } },
+            Limit.WriterBatch => node with { Writer = node.Writer with { BatchBytesMax = bytes } },
+            Limit.WriterQueue => node with { Writer = node.Writer with { QueuedWritesMax = size * BurstWrites } },
+            Limit.RaftMessage => node with
+            {
+                Groups = node.Groups with { Raft = raft with { MessageBytesMax = bytes, ApplyBytesMax = bytes } },
+            },
+            Limit.RaftWindow => node with { Groups = node.Groups with { Raft = raft with { InFlightMax = size, PendingReadsMax = size } } },
+            Limit.RaftLog => node with { Groups = node.Groups with { LogBytesMax = bytes } },
+            Limit.MetadataLog => node with { MetadataLog = node.MetadataLog with { EntriesKept = size } },
+            Limit.RowCache => node with { RowCacheBytes = 8 * bytes },
+            Limit.FeedOutbox => node with { FeedOutboxBytes = 8 * bytes },
+            Limit.KeyLog => node with { Leaves = node.Leaves with { LoggedBytesMax = bytes } },
+            Limit.RecentKeys => node with { Leaves = node.Leaves with { RecentMax = size } },
+            Limit.CoordinatorWindow => node with
+            {
+                Coordinator = node.Coordinator with { WritesInFlightMax = size, ReadsInFlightMax = size },
+            },
+            Limit.BackgroundRepairs => node with { Coordinator = node.Coordinator with { BackgroundRepairsMax = size } },
+            _ => throw new ArgumentOutOfRangeException(nameof(limit)),
+        };
+    }
+}
