@@ -15,7 +15,7 @@ internal sealed record CampaignOptions
           --seeds A-B       the seeds of each workload; A alone: that seed, twice; fresh: new ones, without end (default 1-100)
           --workload NAME   one workload, or several with commas (default all)
           --with NAMES      only the swarm, and only its seeds that choose all these features, faults and layouts
-          --without NAMES   run the swarm without these features, faults and events of the past
+          --without NAMES   run the swarm without these features, faults, small limits and events of the past
           --halve N         halve the time of the swarm's faults N times
           --no-shrink       do not look for the smallest plan in which a seed of the swarm fails
           --again           also run the seeds that have passed on these sources
@@ -28,7 +28,7 @@ internal sealed record CampaignOptions
           --build NAME      under which name they are kept (default: the last commit that changed the sources)
 
         Workloads: {string.Join(", ", RunCatalog.Names)}
-        Features, faults and layouts: {string.Join(", ", SwarmPlan.Traits)}
+        Features, faults, layouts, limits and events: {string.Join(", ", SwarmPlan.Traits)}
         Ends with 0 if nothing was found, 1 if something was, 2 if it was asked wrongly.
         """;
 

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Coterie.Simulator.Faults;
 using Coterie.Simulator.Runs;
 using Coterie.Simulator.Swarm;
+using Coterie.Simulator.Swarm.Past;
 
 namespace Coterie.Simulator.Tests.Runs;
 
@@ -46,14 +47,23 @@ internal static class Expectations
     public static void MustBeFound(this ClusterRun mistaken, ClusterRun asItShouldBe, int seedsMax, params string[] because) =>
         MustBeFound(mistaken, asItShouldBe, static _ => true, seedsMax, because);
 
-    /// <summary>The same for the swarm, which leaves out the seeds that do not choose all of these features, faults and layouts.</summary>
-    public static void MustBeFound(this SwarmRun mistaken, Enum[] traits, int seedsMax, params string[] because) =>
-        MustBeFound(mistaken, new SwarmRun(), seed => new SwarmPlan(seed).HasAll(traits), seedsMax, because);
+    /// <summary>
+    /// The same for the swarm, which leaves out the seeds that do not choose all of these features, faults and layouts. To save time, the
+    /// runs also leave out their other features and their past.
+    /// </summary>
+    public static void MustBeFound(this SwarmRun mistaken, Enum[] traits, int seedsMax, params string[] because)
+    {
+        var reduction = new Reduction([.. SwarmPlan.Traits.Where(static trait => trait is Feature or PastEvent).Except(traits)], 0);
+        var (with, without) = (mistaken with { Reduction = reduction }, new SwarmRun { Reduction = reduction });
+        MustBeFound(with, without, seed => new SwarmPlan(seed).HasAll(traits), seedsMax, because);
+    }
 
     private static void MustHold(ClusterRun run, int seedsMin, int seedsMax, string[] situations)
     {
         var (campaign, stressed) = (new Campaign(), new ConcurrentDictionary<FaultKind, bool>());
-        var wanted = seedsMin == seedsMax ? situations : Array.FindAll(situations, static name => name.StartsWith("fault: ", StringComparison.Ordinal));
+        var wanted = seedsMin == seedsMax
+            ? situations
+            : Array.FindAll(situations, static name => name.StartsWith("fault: ", StringComparison.Ordinal));
         var areUsual = Seeds.Run(seedsMin, seedsMax, isEnough: () => Missing().Count == 0, run: seed =>
         {
             var report = run.Run(seed);
@@ -71,7 +81,7 @@ internal static class Expectations
         Assert.True(!areUsual || Missing().Count == 0, $"not in {seedsMax} seeds: {string.Join("; ", Missing())}");
 
         List<string> Missing() =>
-            [.. wanted.Where(name => campaign.Probes[name] == 0), .. stressed.Where(static one => !one.Value).Select(static one => $"{one.Key}")];
+            [.. wanted.Where(name => campaign.Probes[name] == 0), .. from one in stressed where !one.Value select $"{one.Key}"];
     }
 
     private static void MustBeFound(ClusterRun mistaken, ClusterRun asItShouldBe, Func<ulong, bool> isTried, int seedsMax, string[] because)

@@ -112,7 +112,8 @@ internal sealed class BackupWorkload
     private void ReplaceStillTable()
     {
         var name = Times.Complete.FindLast(one => Times.Began[one] > _began + BackedUpKeys.StillAfter.Ticks);
-        if (name is not null && _cluster.Nodes[_random.Next(_cluster.Nodes.Count)] is { IsServing: true, Node.Backups: { } backups } contact)
+        if (name is not null
+            && _cluster.Nodes[_random.Next(_cluster.Nodes.Count)] is { IsServing: true, Node.Backups: { } backups } contact)
         {
             var request = BackupCommands.All(name) with { Tables = [BackedUpTable.Still.Name] };
             contact.Machine.Process!.Post(() => _ = backups.NewRestore(request).RunAsync(CancellationToken.None));

@@ -3,7 +3,7 @@ using Coterie.Storage;
 
 namespace Coterie.Simulator.Cluster;
 
-/// <summary>The size of a machine's disk. Its store refuses writes once it has that many bytes, and takes them again after deletions.</summary>
+/// <summary>The size of a machine's disk. Its store refuses writes while it has more bytes than that.</summary>
 public sealed class DiskSpace(Probes probes)
 {
     /// <summary>The share of the disk from which it counts as nearly full.</summary>
@@ -23,7 +23,8 @@ public sealed class DiskSpace(Probes probes)
 
         public override ValueTask CommitAsync(StorageBatch batch)
         {
-            if (batch is { Count: > 0, MayUseReserve: false } && _usedMax > disk.Capacity && (_usedMax = ApproximateBytes()) > disk.Capacity)
+            _usedMax = _usedMax > disk.Capacity ? ApproximateBytes() : _usedMax;
+            if (batch is { Count: > 0, MayUseReserve: false } && _usedMax > disk.Capacity)
             {
                 probes.Hit("stored data has filled a disk");
                 return ValueTask.FromException(new StorageFullException("No space left on the simulated disk."));

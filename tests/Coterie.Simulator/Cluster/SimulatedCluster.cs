@@ -107,7 +107,8 @@ public sealed class SimulatedCluster
     /// <param name="gone">The node to replace, or null to add a node.</param>
     public SimulatedNode Join(SimulatedNode? gone = null)
     {
-        var takesItsPlace = gone is not null && Newest.Keyspaces.Values.Any(static keyspace => keyspace.Replication is NetworkTopologyStrategy);
+        var takesItsPlace = gone is not null
+            && Newest.Keyspaces.Values.Any(static keyspace => keyspace.Replication is NetworkTopologyStrategy);
         return JoinIn(takesItsPlace ? gone!.Datacenter : _options.DatacenterOf(_last + 1), gone);
     }
 
@@ -234,7 +235,7 @@ public sealed class SimulatedCluster
             new(datacenter, Math.Clamp(staying.Count(one => one.Datacenter == datacenter), 1, copies));
     }
 
-    /// <summary>Gives each keyspace copies in the data centre, or takes them away. Returns false if no node can take the request.</summary>
+    /// <summary>Gives each keyspace copies in the data centre, or takes them away. Returns false if no node can be asked.</summary>
     public bool AlterCopiesIn(string datacenter, bool hasCopies)
     {
         var staying = _nodes.Count(one => one.Datacenter == datacenter && !one.WasToldToLeave && !one.WasGivenUp && one.IsServing);
@@ -245,7 +246,8 @@ public sealed class SimulatedCluster
 
         foreach (var keyspace in metadata.Keyspaces.Values)
         {
-            if (keyspace.Replication is NetworkTopologyStrategy { ReplicationFactors: var factors } && factors.ContainsKey(datacenter) != hasCopies)
+            if (keyspace.Replication is NetworkTopologyStrategy { ReplicationFactors: var factors }
+                && factors.ContainsKey(datacenter) != hasCopies)
             {
                 var altered = hasCopies ? factors.Add(datacenter, Math.Min(staying, factors.Values.Max())) : factors.Remove(datacenter);
                 TryChange(by, new AlterKeyspace(keyspace.Name, IfExists: true, new NetworkTopologyStrategy(altered), null, null));

@@ -123,7 +123,13 @@ internal sealed class Features(SwarmPlan plan, SeededRandom random, BackupSchedu
         },
         Feature.SchemaChanges => new SchemaRun { Workload = new() { Replication = Replication, Clients = 2, ThinkTime = 32 * ThinkTime } },
         Feature.TableChanges => new TableChangeRun { Replication = Replication },
-        Feature.Backups => new BackupRestoreRun { Replication = Replication, Schedule = backups, ThinkTime = 2 * ThinkTime, RestoredMax = 1 },
+        Feature.Backups => new BackupRestoreRun
+        {
+            Replication = Replication,
+            Schedule = backups,
+            ThinkTime = 2 * ThinkTime,
+            RestoredMax = 1,
+        },
         _ => throw new ArgumentOutOfRangeException(nameof(feature)),
     };
 
@@ -189,7 +195,7 @@ internal sealed class Features(SwarmPlan plan, SeededRandom random, BackupSchedu
                 Keyspace = KeyspaceOf(feature),
                 IsLeaderBased = isLeaderBased,
                 Clients = Clients,
-                TimeToLive = random.Next(20, 50),
+                TimeToLive = random.Next(15, 40),
                 HasMaxTtl = feature == Feature.MaxTtl,
                 SwitchesSweeps = !isLeaderBased && random.Chance(0.6),
             },

@@ -1,6 +1,6 @@
 namespace Coterie.Simulator.Swarm;
 
-/// <summary>The limits that a seed can shrink, so that a small run reaches a second page or a full queue. See <see cref="SmallLimits"/>.</summary>
+/// <summary>The limits that a seed can shrink, so that a small run reaches a second page or a full queue.</summary>
 public enum Limit : byte
 {
     ReadPage,

@@ -96,7 +96,8 @@ internal sealed class LostMajority(SimulatedCluster cluster, FaultPlan faults)
 
             if (cluster.Simulation.Now > end)
             {
-                throw new SimulationViolationException($"no takeover within {Limit}: {(attempt.IsCompleted ? attempt.Result : "no answer")}");
+                var obstacle = attempt.IsCompleted ? attempt.Result : "no answer";
+                throw new SimulationViolationException($"no takeover within {Limit}: {obstacle}");
             }
         }
     }

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Collections;
 using System.Reflection;
 using System.Text;
 using Coterie.Dynamo.Tables;
@@ -55,7 +56,8 @@ public sealed class MetadataUse(SimulatedCluster cluster)
 
     private static string ChangeOf(Type change) => $"metadata change: {change.Name}";
 
-    private static string OptionOf(PropertyInfo option, object? value) => $"table option: {option.Name}{(value is Enum ? $" {value}" : "")}";
+    private static string OptionOf(PropertyInfo option, object? value) =>
+        $"table option: {option.Name}{(value is Enum ? $" {value}" : "")}";
 
     private static string KindOf(object kind) => $"kind of table: {(kind is TableMode ? "DynamoDB " : "")}{kind}";
 
@@ -71,7 +73,7 @@ public sealed class MetadataUse(SimulatedCluster cluster)
     private static IEnumerable<string> OptionsOf(TableOptions options) =>
         from option in Options
         let value = option.GetValue(options)
-        where value is Enum || (value is System.Collections.ICollection all ? all.Count > 0 : !Equals(value, option.GetValue(TableOptions.Default)))
+        where value is Enum || (value is ICollection all ? all.Count > 0 : !Equals(value, option.GetValue(TableOptions.Default)))
         select OptionOf(option, value);
 
     /// <summary>Reads the new entries from a node's log. A takeover has no entry there, and shows as a jump of the epoch.</summary>

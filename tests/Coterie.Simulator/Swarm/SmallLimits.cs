@@ -9,7 +9,7 @@ internal static class SmallLimits
     /// <summary>The bytes that stand for one further row or entry, in limits that count bytes.</summary>
     private const int RowBytes = 128;
 
-    /// <summary>The writes that a node queues at once when it begins to repair. With a shorter queue, it would always be overloaded.</summary>
+    /// <summary>The writes that a node queues at once when it begins to repair. A shorter queue would always be full.</summary>
     private const int BurstWrites = 16;
 
     /// <summary>The number of rows, entries or requests that the limit allows. It does not depend on the plan's other limits.</summary>
@@ -42,7 +42,9 @@ internal static class SmallLimits
             Limit.RaftLog => node with { Groups = node.Groups with { LogBytesMax = bytes } },
             Limit.MetadataLog => node with { MetadataLog = node.MetadataLog with { EntriesKept = size } },
             Limit.RowCache => node with { RowCacheBytes = 8 * bytes },
-            Limit.FeedOutbox => node with { FeedOutboxBytes = 8 * bytes },
+
+            // The shards of all feeds share it, and each needs room for a key.
+            Limit.FeedOutbox => node with { FeedOutboxBytes = size * 1024 },
             Limit.KeyLog => node with { Leaves = node.Leaves with { LoggedBytesMax = bytes } },
             Limit.RecentKeys => node with { Leaves = node.Leaves with { RecentMax = size } },
             Limit.CoordinatorWindow => node with

@@ -19,7 +19,7 @@ public sealed class SwarmPlan
         [Feature.LeaderItems, Feature.PaxosItems, Feature.RegionalItems, Feature.EventualItems, Feature.ExpiringItems, Feature.Backups],
     ];
 
-    /// <summary>The traits that rule out a past. Its rules assume the newest format level, synced disks and one node on each machine.</summary>
+    /// <summary>The traits that rule out a past. Its rules assume the newest level, synced disks and one node per machine.</summary>
     private static readonly Enum[] WithoutPast = [FaultKind.Upgrade, Layout.PeriodicSync, Layout.SharedMachines];
 
     private readonly List<Enum> _traits = [];
@@ -55,7 +55,8 @@ public sealed class SwarmPlan
     public IEnumerable<FaultKind> Faults => _traits.OfType<FaultKind>();
 
     /// <summary>The limits that are shrunk, each with its size.</summary>
-    public IEnumerable<(Limit Limit, int Size)> Limits => _traits.OfType<Limit>().Select(limit => (limit, SmallLimits.SizeOf(limit, _seed)));
+    public IEnumerable<(Limit Limit, int Size)> Limits =>
+        _traits.OfType<Limit>().Select(limit => (limit, SmallLimits.SizeOf(limit, _seed)));
 
     /// <summary>The events, such as rollbacks, that may occur before the workloads start. Most plans have none.</summary>
     public IReadOnlyList<PastEvent> Past => [.. _traits.OfType<PastEvent>()];

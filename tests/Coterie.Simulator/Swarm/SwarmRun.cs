@@ -88,7 +88,7 @@ public sealed record SwarmRun : ClusterRun
             Cluster = backups?.AddTo(cluster) ?? cluster,
             Faults = IsPastOnly ? FaultsOf(plan) with { Only = new HashSet<FaultKind>() } : FaultsOf(plan),
             HasHints = plan.Has(Layout.WithHints),
-            Span = Reduction.Shorten(plan.Sweeps ? TimeSpan.FromMinutes(3) : Span),
+            Span = Reduction.Shorten(plan.Sweeps ? TimeSpan.FromMinutes(plan.Has(Feature.SweptRows) ? 3 : 2) : Span),
         };
     }
 
@@ -110,7 +110,8 @@ public sealed record SwarmRun : ClusterRun
         }
 
         var random = cluster.Simulation.RandomStream("swarm");
-        var workloads = plan.Features.SelectMany(new Features(plan, random, Backups).Of).ToList().ConvertAll(one => Start(cluster, plan, one));
+        var features = new Features(plan, random, Backups);
+        var workloads = plan.Features.SelectMany(features.Of).ToList().ConvertAll(placed => Start(cluster, plan, placed));
         faults.RunFor(Span);
         faults.HealAll();
         if (plan.Has(FaultKind.Upgrade) && random.Chance(0.7))
@@ -198,7 +199,7 @@ public sealed record SwarmRun : ClusterRun
         }
     }
 
-    /// <summary>Returns the faults that accompany an operator's work. They are healed more often, because that needs nodes to serve.</summary>
+    /// <summary>The faults beside an operator's work. They are healed more often, because that work needs nodes that serve.</summary>
     private FaultPlan PassingFaultsOf(SimulatedCluster cluster, FaultPlan faults, SwarmPlan plan)
     {
         var chosen = plan.Faults.Intersect(PassingFaults).ToHashSet();
@@ -235,11 +236,10 @@ public sealed record SwarmRun : ClusterRun
 
     private static NodeOptions Configure(SwarmPlan plan, NodeOptions options)
     {
-        // Only sweeps need anti-entropy every few seconds. With many tables and nodes, it would take most of a run's time.
+        // Only sweeps need frequent anti-entropy. With many tables and nodes, it would take most of a run's time.
         options = Hurried.Members(options);
-        options = plan.Sweeps
-            ? Hurried.Repair(options) with { Groups = options.Groups with { SweepInterval = RepairInterval } }
-            : options with { Repair = options.Repair with { Interval = RepairInterval } };
+        options = plan.Sweeps ? Hurried.Repair(options) with { Groups = options.Groups with { SweepInterval = RepairInterval } } : options;
+        options = options with { Repair = options.Repair with { Interval = plan.Sweeps ? RepairInterval / 2 : RepairInterval } };
         options = plan.Limits.Aggregate(options, static (node, small) => SmallLimits.Apply(node, small.Limit, small.Size));
         options = plan.Has(Layout.PeriodicSync) ? options with { Writer = options.Writer with { Sync = SyncMode.Periodic } } : options;
         return plan.Has(Layout.ClocksApart) ? OwnClocks.Follow(options) : options;
@@ -252,7 +252,7 @@ public sealed record SwarmRun : ClusterRun
         PauseMax = TimeSpan.FromSeconds(plan.Sweeps ? 5 : 1),
 
         // Replicas sweep by max_ttl alone only while another is away for longer.
-        AwayMax = plan.Has(Feature.MaxTtl) ? TimeSpan.FromSeconds(100) : Weights.AwayMax,
+        AwayMax = plan.Has(Feature.MaxTtl) ? TimeSpan.FromSeconds(80) : Weights.AwayMax,
         NodesMax = plan.Nodes + 1,
         CopiesMin = plan.LosesDisks ? plan.Copies : 1,
         CopiesMax = plan.Datacenters == 1 ? 4 : 3,

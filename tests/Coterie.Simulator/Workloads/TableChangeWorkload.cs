@@ -116,7 +116,8 @@ internal sealed class TableChangeWorkload
         var (name, rows) = ($"{table.Keyspace}.t", Read(table.Keyspace, "t"));
         if (_cluster.Newest.Table(table.Keyspace, "t")?.StorageId == table.Id)
         {
-            var hasColumn = table is { IsChanged: true, Change.DropsColumn: true } && table.Before.Exists(key => rows.GetValueOrDefault(key) is not null);
+            var hasColumn = table is { IsChanged: true, Change.DropsColumn: true }
+                && table.Before.Exists(key => rows.GetValueOrDefault(key) is not null);
             return table is { IsChanged: true, Change.DropsRows: true } ? $"{name} is unchanged after {table.Change.Statements[0]}"
                 : hasColumn ? $"{name} has a value of its dropped column"
                 : Missing([.. table.Before, .. table.After], rows, name);
@@ -157,7 +158,7 @@ internal sealed class TableChangeWorkload
         return Missing(table.Before, Read(table.Keyspace, name), $"the restored {table.Keyspace}.{name}");
     }
 
-    /// <summary>Returns each row's key, with its value of the column that may be dropped. A table that does not exist has no rows.</summary>
+    /// <summary>Returns each row's key, with its value of the column that may be dropped. A missing table has no rows.</summary>
     private Dictionary<int, int?> Read(string keyspace, string name)
     {
         var column = _cluster.Newest.Table(keyspace, name)?.Columns.Any(static column => column.Name == "c") == true ? "c" : "ttl(v)";
