@@ -67,7 +67,10 @@ internal sealed class ReplicaRuntime : IAsyncDisposable
         var groupTables = new GroupTables(cluster.Metadata, cluster.Maps);
         var closed = new ClosedGroups(groupTables);
         var guards = new ReadGuards(closed, Indexes, PendingProposals);
-        var reads = new ReadHandler(replica, guards, node.Engine, node.Rows, node.Notes, node.CreateLogger<ReadHandler>()) { Steps = steps };
+        var reads = new ReadHandler(replica, guards, node.Engine, node.Rows, node.Notes, node.CreateLogger<ReadHandler>())
+        {
+            Steps = steps,
+        };
         cluster.Messenger.Register(reads, Verb.Read, Verb.ReadMany);
         _snapshots = reads.Snapshots;
         cluster.Messenger.Register(_snapshots, Verb.ReadRelease);

@@ -117,7 +117,7 @@ public sealed record FaultOptions
     /// <summary>The weight of a step of a <see cref="RollingUpgrade"/>.</summary>
     public int Upgrade { get; init; }
 
-    /// <summary>Whether nodes acknowledge before they sync. A power loss then loses data, so <see cref="LossRule"/> must allow it.</summary>
+    /// <summary>Whether nodes acknowledge before they sync. <see cref="LossRule"/> must then allow each power loss.</summary>
     public bool LosesUnsyncedWrites { get; init; }
 
     public int Racks { get; init; } = 3;

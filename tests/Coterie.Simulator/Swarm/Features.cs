@@ -121,7 +121,10 @@ internal sealed class Features(SwarmPlan plan, SeededRandom random, BackupSchedu
             Tick = 2 * ThinkTime,
             IsLeaderBased = random.Chance(0.5),
         },
-        Feature.SchemaChanges => new SchemaRun { Workload = new() { Replication = Replication, Clients = 2, ThinkTime = 32 * ThinkTime } },
+        Feature.SchemaChanges => new SchemaRun
+        {
+            Workload = new() { Replication = Replication, Clients = 2, ThinkTime = 24 * ThinkTime, TablesMax = 8, RaceNames = 2 },
+        },
         Feature.TableChanges => new TableChangeRun { Replication = Replication },
         Feature.Backups => new BackupRestoreRun
         {

@@ -37,8 +37,15 @@ public sealed class MetadataUse(SimulatedCluster cluster)
         KindOf("counters"),
     ];
 
-    /// <summary>Looks at the newest metadata now, and again every second.</summary>
+    /// <summary>Observes now, and again every second.</summary>
     public void Watch()
+    {
+        Observe();
+        cluster.Simulation.Network.After(WatchedEvery, Watch);
+    }
+
+    /// <summary>Counts what is new in the newest metadata.</summary>
+    public void Observe()
     {
         var newest = cluster.Nodes.Where(static node => node.IsServing).MaxBy(static node => node.LastMetadata.Epoch.Value);
         if (newest is { LastMetadata: var metadata } && metadata.Epoch != _seen)
@@ -50,8 +57,6 @@ public sealed class MetadataUse(SimulatedCluster cluster)
 
             _seen = metadata.Epoch;
         }
-
-        cluster.Simulation.Network.After(WatchedEvery, Watch);
     }
 
     private static string ChangeOf(Type change) => $"metadata change: {change.Name}";

@@ -96,7 +96,8 @@ public sealed record SwarmRun : ClusterRun
     {
         var plan = PlanOf(cluster.Simulation.Seed);
         report.Chosen = $"{plan}\nfaults last {Span}";
-        new MetadataUse(cluster).Watch();
+        var use = new MetadataUse(cluster);
+        use.Watch();
         if (plan.Past.Count > 0)
         {
             new PastRun(cluster, PassingFaultsOf(cluster, faults, plan), plan.Past).Run();
@@ -148,6 +149,7 @@ public sealed record SwarmRun : ClusterRun
         }
 
         report.Pairs = Pair.Of(Check(cluster, workloads, report), injected, plan.Layouts);
+        use.Observe();
     }
 
     /// <summary>Checks the workloads until one fails. Returns the features that were checked and had successful requests.</summary>

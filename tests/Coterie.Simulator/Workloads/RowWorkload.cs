@@ -144,9 +144,9 @@ public sealed class RowWorkload
         {
             var connection = connections[_random.Next(connections.Length)];
             var draw = _random.NextDouble();
-            if (_options.HasIndex && _random.Chance(0.02))
+            if (_options.HasIndex && _random.Chance(0.03))
             {
-                var change = _random.Chance(0.75) ? CreateIndex : "DROP INDEX IF EXISTS sim.by_group";
+                var change = _random.Chance(0.6) ? CreateIndex : "DROP INDEX IF EXISTS sim.by_group";
                 Count(await connection.QueryAsync(new CqlRequest(change, RegisterWorkloadOptions.Quorum), _options.RequestTimeout), change);
             }
             else if (draw < _options.ScanShare)

@@ -137,6 +137,11 @@ public sealed class SchemaWorkload
     {
         if (!_tables.TryGetValue(name, out var table))
         {
+            if (_tables.Count == _options.TablesMax)
+            {
+                return;
+            }
+
             _tables.Add(name, table = new SchemaTable(isRace));
         }
 

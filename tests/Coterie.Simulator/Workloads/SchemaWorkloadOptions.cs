@@ -12,6 +12,9 @@ public sealed record SchemaWorkloadOptions
 
     public int RaceNames { get; init; } = 40;
 
+    /// <summary>The most tables that are created. Each one makes repairs and moves take longer to simulate.</summary>
+    public int TablesMax { get; init; } = int.MaxValue;
+
     public double DropShare { get; init; } = 0.25;
 
     /// <summary>The fraction of changes that add a column or drop an added one.</summary>

@@ -16,8 +16,6 @@ namespace Coterie.Simulator.Workloads;
 /// </summary>
 internal sealed class TableChangeWorkload
 {
-    private const int Tables = 3;
-
     /// <summary>The number of rows before the change, and after it.</summary>
     private const int Rows = 8;
 
@@ -41,10 +39,10 @@ internal sealed class TableChangeWorkload
     public TableChangeWorkload(SimulatedCluster cluster, IReadOnlyList<IPEndPoint> nodes, TimeSpan limit)
     {
         (_cluster, _limit, _random) = (cluster, limit, cluster.Simulation.RandomStream("table changes"));
-        _tables = [.. Changes.OrderBy(_ => _random.Next()).Take(Tables).Select(static (change, at) => new Table($"changed{at}", change))];
+        _tables = [.. Changes.Select(static (change, at) => new Table($"changed{at}", change))];
 
         // A node may not know a change yet, or the change may have removed the table. Only a syntax error is surely a mistake.
-        Clients = new ClientPool(cluster.Simulation, nodes, _random, Tables, network: 23)
+        Clients = new ClientPool(cluster.Simulation, nodes, _random, _tables.Count, network: 23)
         {
             IsExpected = static answer => answer.Outcome == CqlOutcome.Refused && !answer.Text.StartsWith("2000", StringComparison.Ordinal),
         };
@@ -77,6 +75,7 @@ internal sealed class TableChangeWorkload
     public string? Check()
     {
         _cluster.AwaitPaxos(_limit);
+        _tables.FindAll(table => !table.IsChanged && HasFirstId(table)).ForEach(ChangeNow);
         var wrong = _tables.Select(table => Wrong(table) ?? WrongAfterUndrop(table)).OfType<string>().FirstOrDefault();
         return Clients.Wrong ?? wrong;
     }
@@ -105,16 +104,32 @@ internal sealed class TableChangeWorkload
 
         async Task<bool> SendAsync(string statement)
         {
-            var request = new CqlRequest(statement.Replace("$", table.Keyspace, StringComparison.Ordinal), Quorum);
+            var request = new CqlRequest(table.Text(statement), Quorum);
             return (await Clients.QueryAsync(connection, request, Timeout)).Outcome == CqlOutcome.Ok;
         }
+    }
+
+    private bool HasFirstId(Table table) => _cluster.Newest.Table(table.Keyspace, "t")?.StorageId == table.Id;
+
+    /// <summary>Makes a change that the faults have prevented. All rows so far are then from before it.</summary>
+    private void ChangeNow(Table table)
+    {
+        foreach (var statement in table.Change.Statements)
+        {
+            Clients.Insist(table.Text(statement), Quorum, _limit);
+            _cluster.AwaitPaxos(_limit);
+        }
+
+        table.Before.AddRange(table.After);
+        table.After.Clear();
+        table.IsChanged = true;
     }
 
     /// <summary>Checks the table that now has the name.</summary>
     private string? Wrong(Table table)
     {
         var (name, rows) = ($"{table.Keyspace}.t", Read(table.Keyspace, "t"));
-        if (_cluster.Newest.Table(table.Keyspace, "t")?.StorageId == table.Id)
+        if (HasFirstId(table))
         {
             var hasColumn = table is { IsChanged: true, Change.DropsColumn: true }
                 && table.Before.Exists(key => rows.GetValueOrDefault(key) is not null);
@@ -134,7 +149,7 @@ internal sealed class TableChangeWorkload
     {
         if (DroppedThing.AllOf(_cluster.Newest).FirstOrDefault(one => one.Tables.Any(old => old.StorageId == table.Id)) is not { } dropped)
         {
-            var isLost = _cluster.Newest.Table(table.Keyspace, "t")?.StorageId != table.Id && _cluster.Probes["log LogRunningFull"] == 0;
+            var isLost = !HasFirstId(table) && _cluster.Probes["log LogRunningFull"] == 0;
             return isLost ? $"{table.Keyspace}.t cannot be restored after {table.Change.Statements[0]}" : null;
         }
 
@@ -188,5 +203,7 @@ internal sealed class TableChangeWorkload
         public List<int> Before { get; } = [];
 
         public List<int> After { get; } = [];
+
+        public string Text(string statement) => statement.Replace("$", Keyspace, StringComparison.Ordinal);
     }
 }

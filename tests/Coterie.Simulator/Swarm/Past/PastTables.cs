@@ -41,7 +41,10 @@ internal sealed class PastTables(SimulatedCluster cluster, SeededRandom random)
     public void Fill(SimulatedNode via)
     {
         var table = ++_created;
-        var isFilled = Try(via, $"CREATE TABLE past.t{table} (k bigint PRIMARY KEY)")
+
+        // After a rollback, nodes do not serve until they have put a break into each feed.
+        var options = table == 2 ? " WITH feed = {'shards': 1}" : "";
+        var isFilled = Try(via, $"CREATE TABLE past.t{table} (k bigint PRIMARY KEY){options}")
             && Try(via, $"INSERT INTO past.t{table} (k) VALUES (1)");
         Fates = Fates.SetItem(table, isFilled ? TableFate.Filled : TableFate.Unknown);
     }
