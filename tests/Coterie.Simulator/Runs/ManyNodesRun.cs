@@ -1,5 +1,4 @@
 using System.Globalization;
-using Coterie.Model.Formats;
 using Coterie.Simulator.Cluster;
 using Coterie.Simulator.Faults;
 using Coterie.Simulator.Kernel;
@@ -33,8 +32,8 @@ public sealed record ManyNodesRun : ClusterRun
         Faults = new() { LossChance = 0 };
     }
 
-    /// <summary>Options for a cluster in three data centres, at a format level at which each node monitors only some peers.</summary>
-    public static SimulatedClusterOptions Of(int nodes) => new() { Nodes = nodes, Datacenters = 3, Program = new FormatLevel(7) };
+    /// <summary>Options for a cluster in three data centres.</summary>
+    public static SimulatedClusterOptions Of(int nodes) => new() { Nodes = nodes, Datacenters = 3 };
 
     protected override void Run(SimulatedCluster cluster, FaultPlan faults, RunReport report)
     {
