@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Sets of data directories that released versions have written, and whether a program opens them whole.
 
-usage: stored.py check COTERIE [VERSION...]    starts three nodes on each set and compares every answer; without VERSION: all sets
+usage: stored.py check COTERIE [VERSION...]    reads, writes, repairs and restarts three nodes on each set; without VERSION: all sets
        stored.py make COTERIE VERSION          writes a new set; COTERIE is the command of that version
 
 A set is VERSION.tar.xz, the directories of three nodes that were killed, one of them earlier than the others; and VERSION.json, the answers.
@@ -26,6 +26,7 @@ from cassandra.auth import PlainTextAuthProvider
 from cassandra.cluster import Cluster, EXEC_PROFILE_DEFAULT, ExecutionProfile
 from cassandra.policies import RoundRobinPolicy
 
+import changes
 import contents
 import items
 
@@ -93,27 +94,68 @@ def make(coterie, version):
 
 
 def check(coterie, version):
-    """What differs, as lines; none if all is as it was."""
-    expected = (HERE / f"{version}.json").read_text()
+    """What is wrong, as lines; none if the set is as it was, and can be written, repaired and restarted."""
+    stored = json.loads((HERE / f"{version}.json").read_text())
     with tempfile.TemporaryDirectory(prefix="coterie-stored-") as name:
         directory = pathlib.Path(name)
         with tarfile.open(HERE / f"{version}.tar.xz") as archive:
             archive.extractall(directory)
-        of_items = [question for question in json.loads(expected) if question.startswith(items.PREFIX)]
-        of_rows = [question for question in json.loads(expected) if question not in of_items]
-
-        # Read the stored access key now, because `coterie dev` replaces one that the cluster has lost.
-        client = item_client(directory) if of_items else None
         try:
-            with running(coterie, directory), connected(directory) as session:
-                found = as_text(contents.answers(session, of_rows) | items.answers(client, of_items))
+            use(coterie, directory, stored)
         except AssertionError as problem:
             return str(problem).splitlines()
 
         # A node that takes its store for damaged or old is refilled by the others, so the answers would not show that.
-        if set_aside := [path for kind in ("corrupt", "old", "second-cluster") for path in directory.glob(f"data/*/store.{kind}-*")]:
-            return [f"a store was set aside: {path.relative_to(directory)}" for path in set_aside]
-    return list(difflib.unified_diff(expected.splitlines(), found.splitlines(), "stored", "found", lineterm=""))
+        set_aside = [path for kind in ("corrupt", "old", "second-cluster") for path in directory.glob(f"data/*/store.{kind}-*")]
+        return [f"a store was set aside: {path.relative_to(directory)}" for path in set_aside]
+
+
+def use(coterie: str, directory: pathlib.Path, stored: dict[str, object]) -> None:
+    """Compares the stored answers, writes, repairs, kills all nodes, and compares the answers again after their restart."""
+    of_items = [question for question in stored if question.startswith(items.PREFIX)]
+    of_rows = [question for question in stored if question not in of_items]
+
+    # Read the stored access key now, because `coterie dev` replaces one that the cluster has lost.
+    client = item_client(directory) if of_items else None
+    with running(coterie, directory):
+        with connected(directory) as session:
+            expect(stored, contents.answers(session, of_rows) | items.answers(client, of_items), "after the start")
+            written = changes.write(session, of_rows)
+
+            # A feed gets its record shortly after the write.
+            with contextlib.suppress(AssertionError):
+                wait_until(lambda: contents.answers(session, written) == written, 60)
+            expect(written, contents.answers(session, written), "after the writes")
+            changed = contents.answers(session, of_rows) | items.answers(client, of_items) | written
+        repair(coterie, directory)
+        for node in (1, 2, 3):
+            kill(directory, node)
+
+    with running(coterie, directory), connected(directory) as session:
+        if different := repair(coterie, directory, "--dry-run")["rows_different"]:
+            raise AssertionError(f"{different} rows differ between the replicas after a repair and a restart")
+        expect(changed, contents.answers(session, [*of_rows, *written]) | items.answers(client, of_items), "after a repair and a restart")
+
+
+def expect(expected: dict[str, object], found: dict[str, object], when: str) -> None:
+    lines = (as_text(answers).splitlines() for answers in (expected, found))
+    if difference := list(difflib.unified_diff(*lines, "expected", f"found {when}", lineterm="")):
+        raise AssertionError("\n".join(difference))
+
+
+def repair(coterie: str, directory: pathlib.Path, *options: str) -> dict[str, object]:
+    """Runs `coterie repair` on all tables, and returns its report."""
+    command = [coterie, "repair", "--contact", ADDRESSES[0], "--json", *options]
+    if first_role(directory).exists():
+        user, password = first_role(directory).read_text().splitlines()
+        (directory / "password").write_text(password)
+        command += ["--user", user, "--password-file", str(directory / "password")]
+    ran = subprocess.run(command, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False)
+    report = json.loads(ran.stdout) if ran.stdout else {}
+    if ran.returncode != 0 or not report["ranges_compared"]:
+        failures = [str(pair) for pair in report.get("peers", []) if pair.get("failure")]
+        raise AssertionError("\n".join([f"the repair failed, or compared nothing: {ran.stderr}", *failures]))
+    return report
 
 
 def kill(directory, node):
