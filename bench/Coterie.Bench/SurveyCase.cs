@@ -33,7 +33,7 @@ internal static class SurveyCase
         var leaves = new MerkleLeaves(engine, TimeProvider.System, new MerkleLeavesOptions(), NullLogger<MerkleLeaves>.Instance);
         leaves.Load();
         var (lower, upper) = (leaves.Survey.BasisOf(StartOf(0), StartOf(1)).Leaves[0].Leaf.Start, MerkleLeaves.EndOfTable(Table));
-        Measure(leaves, count, "summary", () => leaves.Survey.TrySummarize(DigestForm.Meaning, lower, upper, 0, out _, []));
+        Measure(leaves, count, "summary", () => leaves.Survey.TrySummarize(lower, upper, 0, out _, []));
         Measure(leaves, count, "cut", () => leaves.Survey.Cut(lower, upper, 63));
         Measure(leaves, count, "count", () => leaves.Survey.Describe(Table));
     }
@@ -76,7 +76,7 @@ internal static class SurveyCase
         var batch = new StorageBatch();
         for (var i = 0; i < count; i++)
         {
-            Leaf.Clean(StartOf(i), DigestForm.Meaning, (UInt128)i, 256, long.MaxValue).PutRecord(batch);
+            Leaf.Clean(StartOf(i), (UInt128)i, 256, long.MaxValue).PutRecord(batch);
             if (i % 10_000 == 9_999)
             {
                 await engine.CommitAsync(batch);

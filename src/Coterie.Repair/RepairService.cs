@@ -1,6 +1,5 @@
 using Coterie.Cluster.Clocks;
 using Coterie.Cluster.Transport;
-using Coterie.Model.Formats;
 using Coterie.Model.Messages;
 using Coterie.Model.Metadata;
 using Coterie.Model.Threading;
@@ -214,15 +213,10 @@ public sealed class RepairService : BackgroundLoop
     private PairMarks? MarksOf(RepairTarget target, Dictionary<NodeId, TableMarks> marks) =>
         PairMarks.Of(target.Table.StorageId.Value, marks.GetValueOrDefault(_parts.Cluster.Self), marks.GetValueOrDefault(target.Peer));
 
-    /// <summary>Fetches the live nodes' change marks, which reveal idle tables. Omits nodes without a valid reply; empty at format level 0.</summary>
+    /// <summary>Fetches the live nodes' change marks, which reveal idle tables. Omits nodes without a valid reply.</summary>
     private async Task<Dictionary<NodeId, TableMarks>> AskMarksAsync()
     {
         var marks = new Dictionary<NodeId, TableMarks>();
-        if (_parts.Cluster.Metadata.Current.FormatLevel == FormatLevel.Zero)
-        {
-            return marks;
-        }
-
         var nodes = _targets.Select(static target => target.Peer).Append(_parts.Cluster.Self).Distinct().Order();
         var asked = nodes.Where(_parts.Cluster.Liveness.IsAlive)
             .Select(node => (node, _parts.Cluster.Messenger.AskAsync(node, Verb.TreeMarks, [], MarksTimeout, Stopping)))
@@ -345,11 +339,9 @@ public sealed class RepairService : BackgroundLoop
             var begun = StartOfExchange();
             var rules = _parts.Backlog.RulesOf(target.Table, begun);
             var clock = ExchangeClock.Of(_parts.Cluster.Time, Stopping);
-            var metadata = _parts.Cluster.Metadata.Current;
             var session = new ExchangeSession(
-                target.Table.StorageId, rules, target.Group, _parts.Cluster.Self, target.Peer, replicas, metadata.DigestForm, clock)
+                target.Table.StorageId, rules, target.Group, _parts.Cluster.Self, target.Peer, replicas, clock)
             {
-                Level = metadata.FormatLevel,
                 Overlap = _parts.Cluster.Distances.Overlap(_parts.Cluster.Self, target.Peer),
                 Permits = _pages,
             };

@@ -1,8 +1,6 @@
 using Coterie.Cluster.Transport;
 using Coterie.Coordinator.Reads;
 using Coterie.Model.Consistency;
-using Coterie.Model.Formats;
-using Coterie.Model.Reads;
 using static Coterie.Coordinator.Tests.TestRows;
 
 namespace Coterie.Coordinator.Tests;
@@ -43,21 +41,11 @@ public sealed class ManyReadsTests
         Assert.Equal(new ReadOutcome?[Keys.Length], await ReadAsync(cluster));
     }
 
-    [Fact]
-    public async Task Nothing_is_sent_while_members_may_not_know_the_message()
-    {
-        var cluster = await FillAsync(new TestCluster());
-        cluster.SetFormat(new FormatLevel(9));
-        Assert.Empty(await ReadAsync(cluster));
-        Assert.Empty(cluster.Sent);
-    }
-
     private static void AssertAll(ReadOutcome?[] outcomes) => Assert.Equal(
         Keys.Select(static key => Value(10, key)), outcomes.Select(static read => read?.Partitions[0].Rows[0].Row.ToArray() ?? []));
 
     private static async Task<TestCluster> FillAsync(TestCluster cluster)
     {
-        cluster.SetFormat(ManyReads.Since);
         foreach (var key in Keys)
         {
             await cluster.WriteAsync(ConsistencyLevel.All, key, (RowKey(1), Value(10, key)));

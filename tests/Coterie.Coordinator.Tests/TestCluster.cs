@@ -52,6 +52,7 @@ internal sealed class TestCluster : IMetadataView, ILiveness, IMessenger
         Keyspace = Keyspace with { Tables = Keyspace.Tables.Add("t", Table) };
         Current = ClusterMetadata.Empty with
         {
+            FormatLevel = FormatLevel.Newest,
             Nodes = nodes.ToImmutableSortedDictionary(node => node.Id, node => node),
             Keyspaces = ClusterMetadata.Empty.Keyspaces.Add("ks", Keyspace),
         };
@@ -151,8 +152,6 @@ internal sealed class TestCluster : IMetadataView, ILiveness, IMessenger
         Troubles.Remove(node);
         LivenessChanged?.Invoke(TestReplicas.Node(node), true);
     }
-
-    public void SetFormat(FormatLevel level) => Current = Current with { FormatLevel = level };
 
     /// <summary>Drops the table and its storage id.</summary>
     public void DropTable() => Current = Current with

@@ -52,18 +52,6 @@ public sealed class RepairJobsTests
         Assert.Equal(expected, RepairJobs.Unknown(new RepairRequest(keyspace, table), Metadata));
     }
 
-    [Fact]
-    public void A_leader_based_keyspace_is_repaired_from_format_level_11()
-    {
-        var metadata = With(Shop with { Consistency = KeyspaceConsistency.Global }) with { FormatLevel = new(10) };
-        Assert.Equal(
-            "the keyspace shop is leader-based (consistency = 'global'): its replicas are compared from format level 11 on",
-            RepairJobs.Obstacle(new RepairRequest("shop", null), metadata));
-        Assert.Null(RepairJobs.Obstacle(new RepairRequest("shop", null), metadata with { FormatLevel = new(11) }));
-        Assert.Null(RepairJobs.Obstacle(new RepairRequest(null, null), metadata));
-        Assert.Null(RepairJobs.Obstacle(new RepairRequest("shop", null), Metadata));
-    }
-
     [Theory]
     [InlineData("")]
     [InlineData("7")]

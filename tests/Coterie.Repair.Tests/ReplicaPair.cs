@@ -6,7 +6,6 @@ using Coterie.Cluster.Transport;
 using Coterie.Model.Formats;
 using Coterie.Model.Ids;
 using Coterie.Model.Metadata;
-using Coterie.Model.Rows;
 using Coterie.Model.Schema;
 using Coterie.Model.Types;
 using Coterie.Repair.Exchanges;
@@ -82,13 +81,13 @@ internal sealed class ReplicaPair : IMetadataView, IMessenger, IAsyncDisposable
     public Task CompareAsync(bool dryRun = false, long cut = 0, bool withRecent = false)
     {
         var group = new ReplicaGroup([LocalId, PeerId], [new TokenSpan(Token.Minimum, new Token(long.MaxValue))]);
-        var topic = new ExchangeTopic(TestRows.Table, group, LocalId, PeerId, cut, Horizon: 0, Incarnations: [0, 0], withRecent, dryRun, DigestForm.Meaning);
+        var topic = new ExchangeTopic(TestRows.Table, group, LocalId, PeerId, cut, Horizon: 0, Incarnations: [0, 0], withRecent, dryRun);
         var requests = new ReplicaRequests(this, LocalId, TimeSpan.FromSeconds(30), Figures, CancellationToken.None);
         return new Exchange(topic, requests, Figures, salt: 42, static () => Task.CompletedTask, new ExchangeClock(() => _waited, PassAsync)).RunAsync().WaitAsync(MaxWait);
     }
 
     public MerkleInspection Inspect() =>
-        new(this, LocalId, TestRows.Table, [new TokenSpan(Token.Minimum, new Token(long.MaxValue))], LocalId, PeerId, salt: 42, DigestForm.Meaning);
+        new(this, LocalId, TestRows.Table, [new TokenSpan(Token.Minimum, new Token(long.MaxValue))], LocalId, PeerId, salt: 42);
 
     public void Settle()
     {

@@ -239,10 +239,10 @@ internal sealed class ReplicaFixture : IMetadataView, IReplyChannel, IStorageWri
     {
         var (status, body) = ReadRaw(Request(command, ReadRequestHead.Data));
         Assert.Equal(ReplyStatus.Ok, status);
-        var digest = ReadRaw(Request(command, ReadRequestHead.Digest | ReadRequestHead.WithNewest));
-        Assert.Equal(new ReadDigest(ReadDigest.HashOf(ReadReply.ResponseOf(body), DigestForm.Encoding), ReadReply.Decode(body).Newest()), ReadDigest.Decode(digest.Body));
+        var digest = ReadRaw(Request(command, ReadRequestHead.Digest | ReadRequestHead.ByMeaning | ReadRequestHead.WithNewest));
+        Assert.Equal(new ReadDigest(ReadDigest.HashOf(ReadReply.ResponseOf(body)), ReadReply.Decode(body).Newest()), ReadDigest.Decode(digest.Body));
         var meaning = ReadRaw(Request(command, ReadRequestHead.Digest | ReadRequestHead.ByMeaning));
-        Assert.Equal(ReadDigest.HashOf(ReadReply.ResponseOf(body), DigestForm.Meaning), ReadDigest.Decode(meaning.Body).Hash);
+        Assert.Equal(ReadDigest.HashOf(ReadReply.ResponseOf(body)), ReadDigest.Decode(meaning.Body).Hash);
         Assert.Equal(ReadUnremembered(command, ReadRequestHead.Data), body);
         AssertBrief(command, ReadReply.Decode(body), ReadDigest.Decode(meaning.Body).Hash);
         return ReadReply.Decode(body);
@@ -266,7 +266,7 @@ internal sealed class ReplicaFixture : IMetadataView, IReplyChannel, IStorageWri
         }
 
         var brief = ReadRaw(Request(command, ReadRequestHead.Brief)).Body;
-        Assert.Equal(digest, ReadDigest.HashOf(ReadReply.ResponseOf(brief), DigestForm.Meaning));
+        Assert.Equal(digest, ReadDigest.HashOf(ReadReply.ResponseOf(brief)));
         Assert.Equal(digest, ReadDigest.Decode(ReadRaw(Request(command, ReadRequestHead.Brief | ReadRequestHead.Digest | ReadRequestHead.ByMeaning)).Body).Hash);
         var response = ReadReply.Decode(brief);
         Assert.Equal(response.IsBrief, whole.Partitions.Any(partition => partition.Rows.Any(row => !IsLive(row))));

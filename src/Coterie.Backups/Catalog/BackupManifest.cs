@@ -41,9 +41,6 @@ internal sealed record BackupManifest(
     /// <summary>The format level that introduced manifests, buckets and the schedule.</summary>
     public static FormatLevel Since { get; } = new(10);
 
-    /// <summary>The format level that introduced <see cref="Checksums"/> and the fields about data centres.</summary>
-    public static FormatLevel ChecksumsSince { get; } = new(11);
-
     /// <summary>The checksum of each part's description, by node id. It tells a part from that of another backup.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyDictionary<string, string>? Checksums { get; init; }

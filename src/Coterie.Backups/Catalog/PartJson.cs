@@ -18,7 +18,7 @@ namespace Coterie.Backups.Catalog;
 [JsonSerializable(typeof(VerifiedPass))]
 internal sealed partial class PartJson : JsonSerializerContext;
 
-/// <summary>A coordinator's request to a node. Below format level 10 it has only the members of a <see cref="BackupRequest"/>.</summary>
+/// <summary>A coordinator's request to a node. Without a kind, it is a <see cref="BackupRequest"/> of an earlier version.</summary>
 [JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Disallow)]
 internal sealed record BackupStep(
     string To,

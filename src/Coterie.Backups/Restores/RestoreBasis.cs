@@ -15,16 +15,10 @@ internal static class RestoreBasis
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
 
     /// <summary>Asks each live member for the incarnation that it took when it last lost writes.</summary>
-    /// <returns>The answer of each member that answers. Empty if the format level is too low to record positions.</returns>
+    /// <returns>The answer of each member that answers.</returns>
     public static async Task<Dictionary<NodeId, byte[]>> AskLossesAsync(BackupContext node, CancellationToken cancellationToken)
     {
-        var cluster = node.Metadata;
-        if (cluster.FormatLevel < RestoreMark.PositionSince)
-        {
-            return [];
-        }
-
-        var asked = cluster.Nodes.Keys.Where(node.IsAlive).ToList();
+        var asked = node.Metadata.Nodes.Keys.Where(node.IsAlive).ToList();
         var replies = await Task.WhenAll(
             asked.Select(member => node.Messenger.AskAsync(member, Verb.LastLoss, [], Timeout, cancellationToken)));
         return asked.Zip(replies).Where(static one => one.Second.Status == ReplyStatus.Ok)

@@ -3,7 +3,6 @@ using Coterie.Backups.Catalog;
 using Coterie.Host.Backups;
 using Coterie.Model.Metadata;
 using Coterie.Model.Metadata.Drops;
-using Coterie.Model.Metadata.Ring;
 using Coterie.Model.Schema;
 
 namespace Coterie.Backups.Restores;
@@ -98,11 +97,6 @@ internal sealed class RestoreSteps
     /// <exception cref="BackupException">The check failed; the message says what to do.</exception>
     public void Check()
     {
-        if (_plan.Replaces && _cluster.FormatLevel < MembershipChange.Since)
-        {
-            throw new BackupException("--replace needs format level 7: coterie format shows what keeps the cluster below it");
-        }
-
         _plan.CheckTables();
         foreach (var step in _left)
         {

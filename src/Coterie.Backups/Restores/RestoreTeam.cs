@@ -1,7 +1,6 @@
 using System.Text.Json;
 using Coterie.Backups.Catalog;
 using Coterie.Backups.Context;
-using Coterie.Model.Formats;
 
 namespace Coterie.Backups.Restores;
 
@@ -22,19 +21,13 @@ internal interface IRestoreTeam
 internal sealed class RestoreTeam(BackupContext node, RestoreWorker local, RestoreSource source, IReadOnlyList<BackupPart> parts)
     : IRestoreTeam
 {
-    /// <summary>
-    /// The format level from which other nodes work for a restore. Below it, Raft leaders cannot refuse rows that a worker sends after the
-    /// restore has ended, so the contact node works alone.
-    /// </summary>
-    public static readonly FormatLevel Since = new(10);
-
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan EndTimeout = TimeSpan.FromSeconds(2);
 
     public IReadOnlyList<NodeId> Members =>
     [
         node.Self,
-        .. node.MembersOfAddress.Where(other => other != node.Self && node.Metadata.FormatLevel >= Since && IsHealthy(other)),
+        .. node.MembersOfAddress.Where(other => other != node.Self && IsHealthy(other)),
     ];
 
     public bool IsHealthy(NodeId worker) => node.Liveness.IsHealthy(worker);

@@ -6,7 +6,6 @@ using Coterie.Cluster.Transport;
 using Coterie.Coordinator;
 using Coterie.Coordinator.Writes;
 using Coterie.Model.Consistency;
-using Coterie.Model.Formats;
 using Coterie.Model.Messages;
 using Coterie.Model.Metadata;
 using Coterie.Model.Mutations;
@@ -32,7 +31,6 @@ internal sealed class RestoreWriter(BackupContext node, KeyspaceSchema keyspace,
     private const int PagesAtOnce = 2;
     private const int MutationsOfPageAtOnce = 128;
 
-    private static readonly FormatLevel PagesSince = new(10);
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
 
@@ -40,7 +38,6 @@ internal sealed class RestoreWriter(BackupContext node, KeyspaceSchema keyspace,
     private static readonly TimeSpan TimeoutMax = TimeSpan.FromMinutes(2);
 
     private readonly ConcurrentDictionary<NodeId, long> _healthyAt = [];
-    private readonly bool _isFenced = node.Metadata.FormatLevel >= RestoreTeam.Since;
     private volatile int _wantedBytes;
 
     public required RestoredCeiling Ceiling { private get; init; }
@@ -117,8 +114,7 @@ internal sealed class RestoreWriter(BackupContext node, KeyspaceSchema keyspace,
     private async Task<bool> TrySendAsync(RestorePage page, CancellationToken cancellationToken)
     {
         var body = new PooledBuffer();
-        if (node.Metadata.FormatLevel < PagesSince || keyspace.IsLeaderBased || !page.Replicas.Nodes.All(WasHealthyLately)
-            || !page.TryWrite(table.StorageId, ordered(), body))
+        if (keyspace.IsLeaderBased || !page.Replicas.Nodes.All(WasHealthyLately) || !page.TryWrite(table.StorageId, ordered(), body))
         {
             return false;
         }
@@ -165,7 +161,7 @@ internal sealed class RestoreWriter(BackupContext node, KeyspaceSchema keyspace,
         {
             var request = new WriteRequest(keyspace, table, rows.Token, mutation, RequirementOf(rows), Timeout, WantReport: false)
             {
-                IsOfRestore = _isFenced,
+                IsOfRestore = true,
             };
             var result = (await node.Writes.WriteAsync(request)).Outcome.Result;
             if (result == RequestResult.Success)
@@ -191,7 +187,7 @@ internal sealed class RestoreWriter(BackupContext node, KeyspaceSchema keyspace,
     private void CheckUnfinished()
     {
         if (node.Metadata.Table(table.Keyspace, table.Name) is not { } current || current.StorageId != table.StorageId
-            || (_isFenced && !RestoreMark.IsFilling(current)))
+            || !RestoreMark.IsFilling(current))
         {
             throw new BackupException(
                 $"{table.Keyspace}.{table.Name} is no longer being restored: it was dropped, truncated, finished or given another comment");

@@ -31,7 +31,7 @@ internal sealed class RestoredCeiling(BackupContext node, KeyspaceSchema keyspac
     /// </summary>
     public async Task<bool> TryRaiseAsync(RestorePage page, CancellationToken cancellationToken)
     {
-        if (keyspace.IsLeaderBased || table.Timestamps != TimestampSource.Server || node.Metadata.FormatLevel < StampCeilings.Since)
+        if (keyspace.IsLeaderBased || table.Timestamps != TimestampSource.Server)
         {
             return true;
         }

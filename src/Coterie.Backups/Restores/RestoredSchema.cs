@@ -30,8 +30,7 @@ internal sealed class RestoredSchema(
         await CreateKeyspaceAsync(from.Keyspaces[table.Keyspace], cancellationToken);
 
         // The feed or stream starts after the rows are written, so that no reader takes a half filled table as its starting point.
-        var options = Companions.WithoutHistory(table.Options) with { Comment = step.Table.Comment };
-        options = CanMark ? step.Mark.On(options, metadata().FormatLevel) : options;
+        var options = step.Mark.On(Companions.WithoutHistory(table.Options));
         await ChangeAsync(new CreateTable(new TableSchema(table.Keyspace, name, step.Id, default, table.Columns, options), IfNotExists: true), cancellationToken);
 
         // Check the table's id and types again: restoring earlier tables may have taken a long time since the plan was validated.
@@ -72,10 +71,7 @@ internal sealed class RestoredSchema(
             await ChangeAsync(new ReplaceTable(table.Keyspace, name, step.Target), cancellationToken);
         }
 
-        if (CanMark)
-        {
-            await ChangeAsync(SetComment(table.Keyspace, name, comment), cancellationToken);
-        }
+        await ChangeAsync(SetComment(table.Keyspace, name, comment), cancellationToken);
     }
 
     /// <summary>
@@ -105,7 +101,7 @@ internal sealed class RestoredSchema(
         var table = Current(step);
         try
         {
-            if (metadata().FormatLevel >= RestoreMark.PositionSince && RestoreMark.IsFilling(table))
+            if (RestoreMark.IsFilling(table))
             {
                 var position = step.Mark.At(new RestorePosition(basis, done), table);
                 await changer.ChangeAsync(new AlterTable(table.Keyspace, table.Name, IfExists: false, position), cancellationToken);
@@ -155,8 +151,6 @@ internal sealed class RestoredSchema(
 
         note($"{name} has a new {history}, without records of the restored rows: its readers must start again from the table");
     }
-
-    private bool CanMark => metadata().FormatLevel >= AlterTable.Since;
 
     /// <exception cref="BackupException">The table with the target name is missing, or is not the one this step created.</exception>
     private TableSchema Current(RestoreStep step) => metadata().Table(step.Table.Schema.Keyspace, step.Target) is { } table && table.Id == step.Id

@@ -113,13 +113,13 @@ internal sealed class BackupRun(BackupStep step, IBackupCluster cluster, BackupT
             _parts[node.Id] = (node, new PartProgress(false, null, 0, 0, []));
         }
 
-        var highest = step.Kind is null ? 0 : await CheckAsync();
+        var highest = await CheckAsync();
         var reached = UnderWay();
 
         // All members pause their sweeps before any member copies its store, so that the copies are consistent: see Sweeps.Hold.
         await Task.WhenAll(reached.Select(node => RequireAsync(node, PartJobs.HoldPath, BackupJson.Default.RunBegun, MaxWait)));
         await TakePartsAsync(before);
-        var checksums = step.Kind is null ? [] : await ConfirmPartsAsync();
+        var checksums = await ConfirmPartsAsync();
         await cluster.CatchUpAsync();
         CheckNothingWasReplaced(before);
 
@@ -134,18 +134,18 @@ internal sealed class BackupRun(BackupStep step, IBackupCluster cluster, BackupT
                 Complete: gaps.Count == 0,
                 [.. written.Select(static node => node.Id.ToString())],
                 written.Sum(node => _parts[node.Id].Part.BytesLinked + _parts[node.Id].Part.BytesCopied),
-                Labels);
-            if (before.FormatLevel >= BackupManifest.ChecksumsSince)
+                Labels)
             {
-                manifest = manifest with { Checksums = checksums, MissingDatacenters = _missingDatacenters, Datacenter = step.Datacenter };
-            }
-
+                Checksums = checksums,
+                MissingDatacenters = _missingDatacenters,
+                Datacenter = step.Datacenter,
+            };
             await CommitAsync(written, manifest);
         }
 
         // Purge on one node first, and then on the others. If the nodes share a store, the others have little left to delete.
         var purge = (gaps.Count == 0 && written.Count > 0) || step.Kind == BackupKind.Scheduled ? step : step with { Keep = null };
-        if (purge is not { Keep: null, Kind: null } && written.Union(reached).ToList() is [var first, .. var others])
+        if (written.Union(reached).ToList() is [var first, .. var others])
         {
             await PurgeAsync(first, purge);
             await Task.WhenAll(others.Select(node => PurgeAsync(node, purge)));

@@ -2,7 +2,6 @@ using Coterie.Backups.Catalog;
 using Coterie.Backups.Context;
 using Coterie.Backups.Stores;
 using Coterie.Host.Backups;
-using Coterie.Model.Messages;
 using Coterie.Model.Metadata;
 using Coterie.Model.Schema;
 
@@ -77,9 +76,8 @@ internal sealed class PartWriter(BackupContext node, PartUpload upload, bool isO
     /// Returns the timestamp ceilings of the leaderless tables with server timestamps, by storage id. It must be called after the
     /// checkpoint, so that the ceilings cover the checkpoint's rows.
     /// </summary>
-    private Dictionary<uint, long>? StampCeilingsOf(ClusterMetadata metadata) => metadata.FormatLevel < StampCeilings.Since
-        ? null
-        : metadata.Stored.Values.Where(static keyspace => !keyspace.IsLeaderBased).SelectMany(static keyspace => keyspace.Tables.Values)
+    private Dictionary<uint, long> StampCeilingsOf(ClusterMetadata metadata) =>
+        metadata.Stored.Values.Where(static keyspace => !keyspace.IsLeaderBased).SelectMany(static keyspace => keyspace.Tables.Values)
             .Where(static table => table.Timestamps == TimestampSource.Server)
             .ToDictionary(static table => table.StorageId.Value, table => node.Replica.StampCeilingOf(table.StorageId).Microseconds);
 }

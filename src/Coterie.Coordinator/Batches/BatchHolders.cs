@@ -22,7 +22,7 @@ internal static class BatchHolders
 
     private static List<NodeId> ByDistance(ClusterMetadata metadata, NodeId self, Func<NodeId, bool> isAlive, int seed)
     {
-        // Below format level 11, a node that has left still serves clients for some seconds, and needs the second copy most.
+        // A node that has been removed is not listed, and runs for some seconds more.
         var own = metadata.Nodes.GetValueOrDefault(self);
         var others = metadata.Nodes.Values.Where(node => node.Id != self && !metadata.Ring.Departing.Contains(node.Id) && isAlive(node.Id))
             .ToList();

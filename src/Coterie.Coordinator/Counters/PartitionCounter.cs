@@ -3,7 +3,6 @@ using Coterie.Cluster.Ring;
 using Coterie.Cluster.Transport;
 using Coterie.Coordinator.Writes;
 using Coterie.Model.Counters;
-using Coterie.Model.Metadata;
 using Coterie.Model.Pooling;
 using Coterie.Model.Reads;
 using Coterie.Model.Time;
@@ -58,8 +57,7 @@ internal sealed class PartitionCounter(CountHandler owner, CountingParts parts, 
         Span<byte> body = stackalloc byte[CountReply.Bytes];
         if (status == ReplyStatus.Ok)
         {
-            var namesFloor = outcome.IsFloorAhead && parts.Cluster.Metadata.Current.FormatLevel >= ResetFloors.Since;
-            CountReply.Write(outcome with { IsFloorAhead = namesFloor }, body);
+            CountReply.Write(outcome, body);
         }
 
         foreach (var count in _taken)

@@ -18,24 +18,14 @@ public sealed class Departure(
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(200);
 
-    /// <summary>The age up to which hints do not delay a range move. Under load there are always some recent hints.</summary>
-    private static readonly TimeSpan Recent = TimeSpan.FromSeconds(10);
-
     private readonly HintHandover _hints = new(cluster, hints);
 
     /// <summary>When this node last had tokens, and so was known to drivers; null if it has had none since its start.</summary>
     private long? _listedAt;
 
     /// <summary>
-    /// Whether the move of this leaving node's ranges must wait until its hints are gone. That is needed only below format level 11, where
-    /// the end of the move removes the node at once.
-    /// </summary>
-    public bool BlocksMove => cluster.Metadata.Current.FormatLevel < FinishLeaving.Level && cluster.IsLeaving
-        && hints.Waiting().Exists(waiting => waiting.AgeAt(cluster.Time.GetUtcNow()) > Recent);
-
-    /// <summary>
     /// Hands over the remaining hints and batches when a removed node stops, and gives up after some seconds. Anything remains only if
-    /// other nodes have removed this one: below format level 11, or with <c>coterie remove</c>.
+    /// other nodes have removed this one with <c>coterie remove</c>.
     /// </summary>
     public async Task HandOverRestAsync()
     {

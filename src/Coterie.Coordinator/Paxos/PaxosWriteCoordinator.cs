@@ -11,7 +11,6 @@ using Coterie.Model.Consistency;
 using Coterie.Model.Keys;
 using Coterie.Model.Mutations;
 using Coterie.Model.Reads;
-using Coterie.Model.Rows;
 using Coterie.Model.Schema;
 using Coterie.Model.Time;
 using Coterie.Model.Wire;
@@ -378,7 +377,7 @@ public sealed class PaxosWriteCoordinator : IConditionalWriteCoordinator
                 else
                 {
                     rows = ReadReply.Decode(reply);
-                    own = ReadDigest.HashOf(ReadReply.ResponseOf(reply.Span), DigestForm.Meaning);
+                    own = ReadDigest.HashOf(ReadReply.ResponseOf(reply.Span));
                     newest = NewestTimestamp.Later(newest, rows.Value.Newest());
                 }
 

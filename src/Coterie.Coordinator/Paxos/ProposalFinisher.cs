@@ -31,11 +31,6 @@ public sealed class ProposalFinisher(ClusterContext cluster, PaxosCoordinators p
 
     private async Task CheckPendingAsync()
     {
-        if (cluster.Maps.Metadata.FormatLevel < PartitionState.Since)
-        {
-            return;
-        }
-
         var (_, status, body) = await cluster.Messenger.AskAsync(cluster.Self, Verb.PartitionReview, [], ReplyTimeout, CancellationToken.None);
         if (status != ReplyStatus.Ok)
         {

@@ -19,7 +19,7 @@ internal sealed record Voters(NodeId[] Nodes, int Majority, int Present, Epoch P
     /// <summary>Whether new proposals belong to the orders of both serial levels, because all replicas are in one data centre.</summary>
     public bool IsShared { get; private init; }
 
-    /// <summary>Whether rounds concern only the order of their own level. Below format level 11, there is only one.</summary>
+    /// <summary>Whether rounds concern only the order of their own level, because the replicas are in several data centres.</summary>
     public bool IsSeparate { get; private init; }
 
     /// <summary>The partition's other replicas. They get decided proposals as plain writes, since they may have their own order.</summary>
@@ -31,11 +31,10 @@ internal sealed record Voters(NodeId[] Nodes, int Majority, int Present, Epoch P
     {
         var metadata = maps.Metadata;
         var replicas = maps.For(keyspace)?.Lookup(token) ?? ReplicaSet.Empty;
-        var hasTwoOrders = metadata.FormatLevel >= PartitionOrders.SeparateSince;
         var all = new Voters([.. replicas.Nodes], replicas.Majority, replicas.Present, metadata.Epoch)
         {
-            IsShared = hasTwoOrders && replicas.CountByDatacenter.Count == 1,
-            IsSeparate = hasTwoOrders && replicas.CountByDatacenter.Count > 1,
+            IsShared = replicas.CountByDatacenter.Count == 1,
+            IsSeparate = replicas.CountByDatacenter.Count > 1,
         };
         if (!isLocal)
         {

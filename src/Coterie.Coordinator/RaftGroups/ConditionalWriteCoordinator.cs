@@ -8,7 +8,6 @@ using Coterie.Coordinator.Writes;
 using Coterie.Model.Messages;
 using Coterie.Model.Pooling;
 using Coterie.Model.Reads;
-using Coterie.Model.Rows;
 
 namespace Coterie.Coordinator.RaftGroups;
 
@@ -131,7 +130,7 @@ internal sealed class ConditionalWriteCoordinator(
     private Task<LeaderAnswer> CompareAsync(ReplicaSet members, ReadCommand read, UInt128 expected, ReadOnlyMemory<byte> mutation, TimeSpan timeout)
     {
         var body = new ArrayBufferWriter<byte>();
-        CompareAndSet.Write(body, read, expected, DigestForm.Meaning, mutation.Span);
+        CompareAndSet.Write(body, read, expected, mutation.Span);
         return requests.WriteAsync(members, isConditional: true, body.WrittenSpan, timeout);
     }
 
@@ -144,7 +143,7 @@ internal sealed class ConditionalWriteCoordinator(
     /// <summary>The rows that a condition is evaluated on, with their hash for the compare-and-set.</summary>
     private sealed record ObservedRows(IReadOnlyList<PartitionRows> Rows, UInt128 Hash, bool IsGuessed)
     {
-        public static ObservedRows Nothing { get; } = new([], CompareAndSet.HashOfNothing(DigestForm.Meaning), IsGuessed: true);
+        public static ObservedRows Nothing { get; } = new([], CompareAndSet.HashOfNothing(), IsGuessed: true);
 
         /// <exception cref="MalformedDataException">The bytes are not a read response.</exception>
         /// <exception cref="TooMuchToCompareException">The response has only part of the requested rows.</exception>
@@ -152,7 +151,7 @@ internal sealed class ConditionalWriteCoordinator(
         {
             var rows = ReadResponse.Decode(response);
             return rows.StoppedAfter is null
-                ? new ObservedRows(rows.Partitions, ReadDigest.HashOf(response.Span, DigestForm.Meaning), IsGuessed: false)
+                ? new ObservedRows(rows.Partitions, ReadDigest.HashOf(response.Span), IsGuessed: false)
                 : throw new TooMuchToCompareException();
         }
     }

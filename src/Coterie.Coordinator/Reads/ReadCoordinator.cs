@@ -54,7 +54,7 @@ public sealed class ReadCoordinator : IReadCoordinator, IAsyncDisposable
     public async ValueTask<ReadOutcome?[]> TryReadManyAsync(ReadRequest request, IReadOnlyList<ReadCommand> commands)
     {
         var metadata = _cluster.Metadata.Current;
-        if (metadata.FormatLevel < ManyReads.Since || request.WantReport || request.Table.Options.ReadRepair == ReadRepair.Async
+        if (request.WantReport || request.Table.Options.ReadRepair == ReadRepair.Async
             || Unanswered >= _options.ReadsInFlightMax || _cluster.Maps.For(request.Keyspace.Name) is not { } map)
         {
             return [];

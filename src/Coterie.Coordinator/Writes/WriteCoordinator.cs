@@ -4,7 +4,6 @@ using Coterie.Cluster.Membership;
 using Coterie.Cluster.Ring;
 using Coterie.Cluster.Transport;
 using Coterie.Coordinator.Hints;
-using Coterie.Model.Messages;
 using Coterie.Model.Pooling;
 
 namespace Coterie.Coordinator.Writes;
@@ -47,9 +46,6 @@ public sealed class WriteCoordinator : IWriteCoordinator, IDisposable
 
     internal OwnReplica Own { get; }
 
-    /// <summary>Whether the cluster's format level lets a replica forward writes.</summary>
-    internal bool HasRelays => _cluster.Maps.Metadata.FormatLevel >= RelayedWrite.Since;
-
     /// <summary>The number of writes whose client is waiting.</summary>
     public int Unanswered => Volatile.Read(ref _unanswered);
 
@@ -72,7 +68,7 @@ public sealed class WriteCoordinator : IWriteCoordinator, IDisposable
     {
         if (request.Requirement.HintSuffices && _cluster.IsLeaving)
         {
-            // Below format level 11, a node is removed with its last hints, and a crash would then lose them.
+            // If a leaving node fails, it is removed with its hints, so a hint on it must not be the only copy.
             request = request with { Requirement = request.Requirement with { HintSuffices = false } };
         }
 

@@ -66,7 +66,7 @@ internal sealed class WriteOperation : IReplySink, IHintSink, IValueTaskSource<W
         var verb = request.IsStampedByClock ? Verb.MutateStamped : Verb.Mutate;
         var answer = new ValueTask<WriteOutcome>(this, _completion.Version);
         var ordered = CurrentReplicasFirst.IsNeeded(replicas, request) ? new CurrentReplicasFirst(_owner, replicas, placed, this) : null;
-        var isRelayed = FarCopies.AreRelayed(replicas, request) && _owner.HasRelays;
+        var isRelayed = FarCopies.AreRelayed(replicas, request);
         for (var slot = 0; slot < alive.Length; slot++)
         {
             if (!alive[slot])

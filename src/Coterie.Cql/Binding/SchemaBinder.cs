@@ -108,7 +108,7 @@ internal static class SchemaBinder
             });
         }
 
-        var options = TableOptionsBinder.BindNew(create.Options, scope.Metadata.FormatLevel, out var id);
+        var options = TableOptionsBinder.BindNew(create.Options, out var id);
         var table = new TableSchema(keyspace, create.Table.Name, id ?? scope.Ids.NextGuid(), default, columns.DrainToImmutable(), options);
         if (id is not null && scope.Metadata.Table(keyspace, table.Name) is null && new TableIds(scope.Metadata).Problem(table) is { } used)
         {

@@ -3,7 +3,6 @@ using System.Globalization;
 using Coterie.Cql.Plans;
 using Coterie.Cql.Syntax;
 using Coterie.Model.Feeds;
-using Coterie.Model.Formats;
 using Coterie.Model.Schema;
 
 namespace Coterie.Cql.Binding;
@@ -42,7 +41,7 @@ internal static class TableOptionsBinder
     /// a table that is created from a description behaves like the original. The default TTL of a table with <c>max_ttl</c> is that
     /// limit, unless it names another.
     /// </summary>
-    public static TableOptions BindNew(ImmutableArray<OptionSyntax> options, FormatLevel level, out Guid? id)
+    public static TableOptions BindNew(ImmutableArray<OptionSyntax> options, out Guid? id)
     {
         var bound = Bind(options, out id);
         if (!Names("default_time_to_live"))
@@ -51,7 +50,6 @@ internal static class TableOptionsBinder
         }
 
         var sweepsEarly = bound is { DefaultTimeToLiveSeconds: > 0, SweepExpired: ExpirySweep.Unset, Conflicts: ConflictRule.LastWriteWins }
-            && level >= TableOptions.SweepExpiredSince
             && !Names("gc_grace_seconds");
         return bound with
         {

@@ -61,7 +61,7 @@ public sealed record RestoreTablePlan(
         var keyspace = CreateTableBinder.KeyspaceOf(backup.Table.Mode, scope.Catalog.Metadata);
         var restore = new TableRestore(Arn, backup.Backup.CreatedAt, node);
         var table = ItemSchema.TableOf(keyspace.Name, target.Id, backup.Table.Key, restore.Mark(target.Id, definition));
-        return new CreateTablePlan(keyspace, table.WithOptions(target.Mark.On(table.Options, scope.Catalog.Metadata.FormatLevel)));
+        return new CreateTablePlan(keyspace, table.WithOptions(target.Mark.On(table.Options)));
     }
 
     private static IEnumerable<ItemIndex> Kept(ItemTable source, IReadOnlyList<KeptIndex>? wanted, bool isGlobal)

@@ -1,6 +1,5 @@
 using System.Buffers;
 using Coterie.Model.Reads;
-using Coterie.Model.Rows;
 using Coterie.Model.Wire;
 
 namespace Coterie.Model.Messages;
@@ -12,18 +11,16 @@ namespace Coterie.Model.Messages;
 /// </summary>
 public static class CompareAndSet
 {
-    /// <summary>The format byte of a request whose hash covers the rows' encoding. <see cref="MeaningFormat"/> marks a hash of their content.</summary>
-    private const byte Format = 1;
-    private const byte MeaningFormat = 2;
+    /// <summary>The format byte. Format 1, of format level 0, had a hash of the rows' encoding instead of their content.</summary>
+    private const byte Format = 2;
 
     /// <param name="read">The rows to compare, in the mutation's partition.</param>
     /// <param name="expected">The hash (<see cref="ReadDigest.HashOf"/>) of the expected read result.</param>
-    /// <param name="form">Whether the hash covers the encoding or the logical content.</param>
-    public static void Write(IBufferWriter<byte> destination, ReadCommand read, UInt128 expected, DigestForm form, ReadOnlySpan<byte> mutation)
+    public static void Write(IBufferWriter<byte> destination, ReadCommand read, UInt128 expected, ReadOnlySpan<byte> mutation)
     {
         var command = new ArrayBufferWriter<byte>();
         read.Encode(command);
-        destination.WriteByte(form == DigestForm.Meaning ? MeaningFormat : Format);
+        destination.WriteByte(Format);
         destination.WriteUInt128(expected);
         destination.WriteUInt32((uint)command.WrittenCount);
         destination.Write(command.WrittenSpan);
@@ -34,11 +31,11 @@ public static class CompareAndSet
     public static Parts Read(ReadOnlySpan<byte> body) => new(body);
 
     /// <summary>The hash of a read that finds nothing.</summary>
-    public static UInt128 HashOfNothing(DigestForm form)
+    public static UInt128 HashOfNothing()
     {
         var nothing = new ArrayBufferWriter<byte>();
         new ReadResponseWriter(nothing).Finish();
-        return ReadDigest.HashOf(nothing.WrittenSpan, form);
+        return ReadDigest.HashOf(nothing.WrittenSpan);
     }
 
     /// <summary>A zero-copy view of a request's fields.</summary>
@@ -47,12 +44,10 @@ public static class CompareAndSet
         internal Parts(ReadOnlySpan<byte> body)
         {
             var reader = new ByteReader(body);
-            if (reader.ReadByte() is var format && format is not (Format or MeaningFormat))
+            if (reader.ReadByte() is var format && format != Format)
             {
-                throw new MalformedDataException($"compare-and-set of format {format}; this node reads {Format} and {MeaningFormat}");
+                throw new MalformedDataException($"compare-and-set of format {format}; this node reads {Format}");
             }
-
-            Form = format == MeaningFormat ? DigestForm.Meaning : DigestForm.Encoding;
 
             Expected = reader.ReadUInt128();
             var length = reader.ReadUInt32();
@@ -63,9 +58,6 @@ public static class CompareAndSet
         }
 
         public UInt128 Expected { get; }
-
-        /// <summary>Whether <see cref="Expected"/> hashes the encoding or the logical content.</summary>
-        public DigestForm Form { get; }
 
         public ReadOnlySpan<byte> Read { get; }
 

@@ -1,6 +1,5 @@
 using System.Buffers;
 using System.Collections.Immutable;
-using Coterie.Model.Formats;
 using Coterie.Model.Wire;
 
 namespace Coterie.Model.Messages;
@@ -11,8 +10,6 @@ namespace Coterie.Model.Messages;
 /// </summary>
 public readonly ref struct RelayedWrite(bool isStamped, ImmutableArray<NodeId> targets, ReadOnlySpan<byte> mutation)
 {
-    public static FormatLevel Since { get; } = new(11);
-
     /// <summary>Whether a node's clock assigned the mutation's timestamps.</summary>
     public bool IsStamped { get; } = isStamped;
 

@@ -1,6 +1,5 @@
 using System.Buffers;
 using System.Buffers.Binary;
-using Coterie.Model.Formats;
 using Coterie.Model.Keys;
 using Coterie.Model.Rows;
 using Coterie.Model.Wire;
@@ -182,8 +181,6 @@ public sealed record RowDifference(IReadOnlyList<int> Unknown, RowSummaries Othe
 /// <summary>The salted digests of the rows that a <see cref="RowFetchRequest"/> names, in its order. Zero stands for no row.</summary>
 public sealed record KeyDigests(ulong[] Digests) : IWritable
 {
-    public static FormatLevel Since { get; } = new(11);
-
     public void Write(IBufferWriter<byte> destination) => Array.ForEach(Digests, destination.WriteUInt64);
 
     /// <exception cref="MalformedDataException">The reply has another number of digests.</exception>

@@ -1,6 +1,5 @@
 using System.Buffers;
 using Coterie.Model.Keys;
-using Coterie.Model.Rows;
 using Coterie.Model.Wire;
 
 namespace Coterie.Model.Messages;
@@ -11,10 +10,11 @@ namespace Coterie.Model.Messages;
 /// <param name="Salt">The salt for short digests, new for each exchange.</param>
 /// <param name="WithRecent">Whether to compare recent writes like any others, instead of flagging them as possibly in flight. Set when one replica has lost
 /// writes, since a recent write may then be the only remaining copy of an acknowledged one.</param>
-/// <param name="Form">Whether the hashes cover the encoding or the logical content.</param>
-public readonly record struct TreeRequestHead(StorageId Table, long Cut, ulong Salt, bool WithRecent, DigestForm Form) : IWritable
+public readonly record struct TreeRequestHead(StorageId Table, long Cut, ulong Salt, bool WithRecent) : IWritable
 {
     private const byte WithRecentFlag = 1;
+
+    /// <summary>Always set. Requests without it, at format level 0, asked for hashes of the rows' encoding.</summary>
     private const byte MeaningFlag = 2;
 
     public void Write(IBufferWriter<byte> destination)
@@ -22,15 +22,15 @@ public readonly record struct TreeRequestHead(StorageId Table, long Cut, ulong S
         destination.WriteUInt32(Table.Value);
         destination.WriteInt64(Cut);
         destination.WriteUInt64(Salt);
-        destination.WriteByte((byte)((WithRecent ? WithRecentFlag : 0) | (Form == DigestForm.Meaning ? MeaningFlag : 0)));
+        destination.WriteByte((byte)((WithRecent ? WithRecentFlag : 0) | MeaningFlag));
     }
 
     /// <exception cref="MalformedDataException">The header is truncated or has unknown flags.</exception>
     public static TreeRequestHead Read(ref ByteReader reader)
     {
         var (table, cut, salt, flags) = (new StorageId(reader.ReadUInt32()), reader.ReadInt64(), reader.ReadUInt64(), reader.ReadByte());
-        return flags <= (WithRecentFlag | MeaningFlag)
-            ? new TreeRequestHead(table, cut, salt, (flags & WithRecentFlag) != 0, (flags & MeaningFlag) != 0 ? DigestForm.Meaning : DigestForm.Encoding)
+        return (flags & ~WithRecentFlag) == MeaningFlag
+            ? new TreeRequestHead(table, cut, salt, (flags & WithRecentFlag) != 0)
             : throw new MalformedDataException($"unknown flags {flags} of a request about a tree");
     }
 }

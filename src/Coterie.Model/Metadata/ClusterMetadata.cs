@@ -5,7 +5,6 @@ using Coterie.Model.Deletes;
 using Coterie.Model.Formats;
 using Coterie.Model.Metadata.Access;
 using Coterie.Model.Metadata.Ring;
-using Coterie.Model.Rows;
 using Coterie.Model.Schema;
 
 namespace Coterie.Model.Metadata;
@@ -80,21 +79,10 @@ public sealed record ClusterMetadata
     public ImmutableArray<Guid> RetiredTableIds { get; init; } = [];
 
     /// <summary>The version of the formats that members store and send. It never decreases.</summary>
-    public FormatLevel FormatLevel
-    {
-        get;
-        init
-        {
-            field = value;
-            _schemaVersion = null;
-        }
-    }
-
-    /// <summary>How members compute row digests: from the encoding or from the logical content.</summary>
-    public DigestForm DigestForm => DigestForms.Of(FormatLevel);
+    public FormatLevel FormatLevel { get; init; }
 
     /// <summary>The <c>schema_version</c> that drivers compare between nodes for schema agreement. Computed on first use.</summary>
-    public Guid SchemaVersion => (_schemaVersion ??= new StrongBox<Guid>(SchemaDigest.Of(Keyspaces, FormatLevel))).Value;
+    public Guid SchemaVersion => (_schemaVersion ??= new StrongBox<Guid>(SchemaDigest.Of(Keyspaces))).Value;
 
     /// <summary>The next storage id to assign. It never decreases.</summary>
     public uint NextStorageId { get; init; } = 1;

@@ -71,8 +71,7 @@ public sealed record RestoreMark(string Backup, string? Replaces)
             : null;
 
     /// <summary>Adds this marker to the options of a new table.</summary>
-    public TableOptions On(TableOptions options, FormatLevel level) =>
-        options with { Comment = Comment, Restore = level >= TypedSince ? this : null };
+    public TableOptions On(TableOptions options) => options with { Comment = Comment, Restore = this };
 
     /// <summary>The alteration that records a position, in the form in which the table was marked.</summary>
     public SetTableOptions At(RestorePosition position, TableSchema table) => table.Options.Restore is null

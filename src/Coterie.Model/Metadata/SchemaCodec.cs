@@ -48,7 +48,7 @@ internal static class SchemaCodec
     /// True from format level 4: dropped columns follow each table, and user-defined types follow the tables. From level 7, any pending
     /// replication and dropped tables are written too.
     /// </param>
-    public static void WriteKeyspace(IBufferWriter<byte> writer, KeyspaceSchema keyspace, bool withStorageIds = true, bool canAlter = false)
+    public static void WriteKeyspace(IBufferWriter<byte> writer, KeyspaceSchema keyspace, bool canAlter = false)
     {
         writer.WriteString(keyspace.Name);
         WriteReplication(writer, keyspace.Replication);
@@ -64,7 +64,7 @@ internal static class SchemaCodec
         writer.WriteInt32(keyspace.Tables.Count);
         foreach (var table in keyspace.Tables.Values)
         {
-            WriteTable(writer, table, withStorageIds);
+            WriteTable(writer, table);
             if (canAlter)
             {
                 WriteAltered(writer, table);
@@ -143,12 +143,12 @@ internal static class SchemaCodec
             (given & LeaderBasedFlag) != 0 ? (flags & LeaderBasedFlag) != 0 ? KeyspaceConsistency.Global : KeyspaceConsistency.Eventual : null);
     }
 
-    public static void WriteTable(IBufferWriter<byte> writer, TableSchema table, bool withStorageId = true)
+    public static void WriteTable(IBufferWriter<byte> writer, TableSchema table)
     {
         writer.WriteString(table.Keyspace);
         writer.WriteString(table.Name);
         writer.WriteGuid(table.Id);
-        writer.WriteUInt32(withStorageId ? table.StorageId.Value : 0);
+        writer.WriteUInt32(table.StorageId.Value);
         writer.WriteInt32(table.Columns.Length);
         foreach (var column in table.Columns)
         {

@@ -1,8 +1,6 @@
-using System.Buffers;
 using System.Collections.Immutable;
 using System.Globalization;
 using System.IO.Hashing;
-using Coterie.Model.Formats;
 using Coterie.Model.Schema;
 
 namespace Coterie.Model.Metadata;
@@ -12,34 +10,22 @@ namespace Coterie.Model.Metadata;
 /// must give equal versions. Storage ids are left out, since TRUNCATE does not change the schema.
 /// </summary>
 /// <remarks>
-/// From format level 1, it hashes each non-default property by name, so a newer build with more properties gets the same version for the
-/// same schema. At level 0 it hashes the encoded bytes, for compatibility.
+/// It hashes each non-default property by name, so a newer build with more properties gets the same version for the same schema.
 /// </remarks>
 internal static class SchemaDigest
 {
     private static readonly KeyspaceSchema DefaultKeyspace = new("", new SimpleStrategy(1));
 
     /// <returns>A version 8 (custom) UUID.</returns>
-    public static Guid Of(ImmutableSortedDictionary<string, KeyspaceSchema> keyspaces, FormatLevel level)
+    public static Guid Of(ImmutableSortedDictionary<string, KeyspaceSchema> keyspaces)
     {
-        var hash = level == FormatLevel.Zero ? OfBytes(keyspaces) : OfMeaning(keyspaces);
+        var hash = HashOf(keyspaces);
         hash[6] = (byte)((hash[6] & 0x0F) | 0x80);
         hash[8] = (byte)((hash[8] & 0x3F) | 0x80);
         return new Guid(hash, bigEndian: true);
     }
 
-    private static byte[] OfBytes(ImmutableSortedDictionary<string, KeyspaceSchema> keyspaces)
-    {
-        var writer = new ArrayBufferWriter<byte>();
-        foreach (var keyspace in keyspaces.Values)
-        {
-            SchemaCodec.WriteKeyspace(writer, keyspace, withStorageIds: false);
-        }
-
-        return XxHash128.Hash(writer.WrittenSpan);
-    }
-
-    private static byte[] OfMeaning(ImmutableSortedDictionary<string, KeyspaceSchema> keyspaces)
+    private static byte[] HashOf(ImmutableSortedDictionary<string, KeyspaceSchema> keyspaces)
     {
         var properties = new PropertyHash();
         foreach (var keyspace in keyspaces.Values)

@@ -1,4 +1,3 @@
-using Coterie.Model.Formats;
 using Coterie.Model.Pooling;
 using Coterie.Model.Wire;
 
@@ -18,8 +17,6 @@ public static class ManyReads
 
     /// <summary>The most slices of each read.</summary>
     public const int SlicesMax = 8;
-
-    public static FormatLevel Since { get; } = new(10);
 
     /// <param name="scratch">A temporary buffer, which is overwritten.</param>
     public static void WriteRequest(IReadOnlyList<ReadCommand> commands, bool isBrief, PooledBuffer destination, PooledBuffer scratch)

@@ -1,5 +1,4 @@
 using System.Buffers;
-using Coterie.Model.Formats;
 using Coterie.Model.Schema;
 using Coterie.Model.Wire;
 
@@ -27,9 +26,6 @@ public sealed class ReadCommand
 
     /// <summary>The boxed <see cref="ResumePoint"/>, or null. Boxed because the struct is large and most reads have no resume point.</summary>
     private readonly object? _resumeAfter;
-
-    /// <summary>The format level from which a command may name a snapshot that the replica holds.</summary>
-    public static FormatLevel SnapshotsSince { get; } = new(10);
 
     public required StorageId Table { get; init; }
 

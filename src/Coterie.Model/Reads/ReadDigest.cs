@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.IO.Hashing;
 using Coterie.Model.Keys;
 using Coterie.Model.Rows;
 using Coterie.Model.Time;
@@ -19,12 +18,6 @@ public readonly record struct ReadDigest(UInt128 Hash, WriteTimestamp Newest)
 
     /// <summary>A marker that is hashed where a result was cut short, so that a truncated result and a complete one get different digests.</summary>
     private static readonly Deletion EndMark = new(new WriteTimestamp(0), new CreationTime(0));
-
-    /// <param name="response">The output of <see cref="ReadResponseWriter"/>.</param>
-    /// <param name="form">Whether to hash the canonical encoding, or to sum the hashes of the logical content of all partitions.</param>
-    /// <exception cref="MalformedDataException">The logical content is to be hashed, and the response is invalid.</exception>
-    public static UInt128 HashOf(ReadOnlySpan<byte> response, DigestForm form) =>
-        form == DigestForm.Encoding ? XxHash128.HashToUInt128(response) : MeaningOf(response);
 
     public void Encode(IBufferWriter<byte> destination)
     {
@@ -49,7 +42,10 @@ public readonly record struct ReadDigest(UInt128 Hash, WriteTimestamp Newest)
         return new ReadDigest(hash, newest);
     }
 
-    private static UInt128 MeaningOf(ReadOnlySpan<byte> response)
+    /// <summary>The sum of the hashes of the logical content of all partitions.</summary>
+    /// <param name="response">The output of <see cref="ReadResponseWriter"/>.</param>
+    /// <exception cref="MalformedDataException">The response is invalid.</exception>
+    public static UInt128 HashOf(ReadOnlySpan<byte> response)
     {
         UInt128 sum = 0;
         UInt128 partition = 0;

@@ -13,7 +13,7 @@ public enum ReadRequestHead : byte
     /// <summary>With a digest: also the newest timestamp, which costs a walk over every cell.</summary>
     WithNewest = 2,
 
-    /// <summary>With a digest: hash the rows' logical content, not their encoding. Since format level 1.</summary>
+    /// <summary>Required with a digest. Requests without it, at format level 0, asked for a hash of the rows' encoding.</summary>
     ByMeaning = 4,
 
     /// <summary>Dead rows may be replaced by the sum of their hashes (<see cref="DeadRows"/>). Since format level 3.</summary>

@@ -15,21 +15,19 @@ public static class EntryHash
     /// <summary>A key starts a Merkle tree leaf if its hash ends in this many zero bits, or more on a node with very many rows.</summary>
     public const int LeafBitsMin = 8;
 
-    /// <summary>Hashes one entry: its key (see "Data key" in docs/formats.md) and its row.</summary>
-    /// <returns>False if the row has no logical content and does not count. Always true when hashing the encoding.</returns>
-    /// <exception cref="MalformedDataException">The logical content is to be hashed, and the row is not decodable.</exception>
-    public static bool TryOf(DigestForm form, ReadOnlySpan<byte> key, ReadOnlySpan<byte> row, out UInt128 hash)
-    {
-        if (form == DigestForm.Meaning)
-        {
-            return MeaningHash.TryOfRow(MeaningHash.OfKey(key), row, out hash);
-        }
+    /// <summary>Hashes one entry: its key (see "Data key" in docs/formats.md) and its row's logical content.</summary>
+    /// <returns>False if the row has no logical content and does not count.</returns>
+    /// <exception cref="MalformedDataException">The row is not decodable.</exception>
+    public static bool TryOf(ReadOnlySpan<byte> key, ReadOnlySpan<byte> row, out UInt128 hash) =>
+        MeaningHash.TryOfRow(MeaningHash.OfKey(key), row, out hash);
 
+    /// <summary>Hashes an entry's encoded bytes, for a row that cannot be decoded.</summary>
+    public static UInt128 OfBytes(ReadOnlySpan<byte> key, ReadOnlySpan<byte> row)
+    {
         // The key's hash seeds the row's, so equal rows under different keys hash differently.
         Span<byte> digest = stackalloc byte[16];
         XxHash128.Hash(row, digest, (long)OfKey(key));
-        hash = BinaryPrimitives.ReadUInt128BigEndian(digest);
-        return true;
+        return BinaryPrimitives.ReadUInt128BigEndian(digest);
     }
 
     /// <summary>The key hash that identifies recently written keys and decides whether a key starts a Merkle tree leaf.</summary>

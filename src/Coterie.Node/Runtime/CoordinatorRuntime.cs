@@ -39,7 +39,6 @@ internal sealed class CoordinatorRuntime : IAsyncDisposable
         replica.Relays.Set(new RelayHandler(context.Messenger, context.Liveness, context.Time));
         _departure = new Departure(
             context, hints, _batchReplayer, () => _writes.Unanswered > 0 || replica.ExpectsBatches, cluster.Proposals, options.Ring);
-        replica.Progress.KeepsForOthers = () => _departure.BlocksMove;
         var queues = new WaitQueues(context, options.Coordinator);
         var paxos = new PaxosCoordinators(context, node.NextRandom(), counters, _reads, _writes, queues);
         _paxos = new ProposalFinisher(context, paxos);

@@ -24,7 +24,7 @@ internal static class LostCeilings
         var tables = metadata.Stored.Values.SelectMany(static keyspace => keyspace.Tables.Values).Select(static table => table.StorageId);
         var query = StampCeilings.Query(tables);
         var highest = query.Tables.ToDictionary();
-        if (metadata.FormatLevel < StampCeilings.Since || highest.Count == 0)
+        if (highest.Count == 0)
         {
             return;
         }

@@ -74,11 +74,6 @@ internal static partial class NodeLog
         "The cluster has recorded its rollback. It refuses every store that has not taken part, including copies of volumes from before.")]
     public static partial void RollbackRecorded(this ILogger log);
 
-    [LoggerMessage(119, LogLevel.Warning,
-        "This node has started on a snapshot, but its feeds get no break until the format level is {Level}. Their numbers are given again, "
-        + "so a reader that keeps its cursor skips records. Discard the cursors of all feeds and streams, and rebuild what was derived.")]
-    public static partial void FeedsNotBroken(this ILogger log, Model.Formats.FormatLevel level);
-
     [LoggerMessage(50, LogLevel.Information, "{Reason}")]
     public static partial void Left(this ILogger log, string reason);
 

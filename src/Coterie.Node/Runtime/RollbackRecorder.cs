@@ -80,16 +80,6 @@ internal sealed class RollbackRecorder(NodeContext node, ClusterRuntime cluster,
 
     private async Task<bool> TryRecordAsync(bool logsWait)
     {
-        if (cluster.Metadata.Current.FormatLevel < BreakFeeds.Since)
-        {
-            if (_mayServe.TrySetResult())
-            {
-                node.Log.FeedsNotBroken(BreakFeeds.Since);
-            }
-
-            return false;
-        }
-
         try
         {
             if ((await cluster.Metadata.ChangeSchemaAsync(change, Stopping)).Outcome is { Refusal: not ChangeRefusal.None } refused)

@@ -3,7 +3,6 @@ using Coterie.Cluster.Ring;
 using Coterie.Cluster.Transport;
 using Coterie.Model.Keys;
 using Coterie.Model.Messages;
-using Coterie.Model.Rows;
 using Coterie.Model.Wire;
 
 namespace Coterie.Repair.Exchanges;
@@ -16,7 +15,6 @@ namespace Coterie.Repair.Exchanges;
 /// <param name="Incarnations">Each replica's incarnation, a number that rises when it loses data. A repair is valid for one incarnation of its target.</param>
 /// <param name="WithRecent">Whether to send recently written rows at once, instead of waiting for in-flight writes, because one side has lost data.</param>
 /// <param name="DryRun">Whether to compare without repairing.</param>
-/// <param name="Form">The form of the digests that are compared.</param>
 internal sealed record ExchangeTopic(
     StorageId Table,
     ReplicaGroup Group,
@@ -26,12 +24,8 @@ internal sealed record ExchangeTopic(
     long Horizon,
     ImmutableArray<long> Incarnations,
     bool WithRecent,
-    bool DryRun,
-    DigestForm Form)
+    bool DryRun)
 {
-    /// <summary>Whether the cluster's format level has <see cref="Verb.RowRecheck"/>.</summary>
-    public bool HasRecheck { get; init; } = true;
-
     /// <summary>The number of exchanges that run side by side with a far peer. They share the limits of one.</summary>
     public int Lanes { get; init; } = 1;
 
@@ -84,7 +78,7 @@ internal sealed class Exchange
         _topic = topic;
         _replicas = replicas;
         _figures = figures;
-        _head = new TreeRequestHead(topic.Table, topic.Cut, salt, topic.WithRecent, topic.Form);
+        _head = new TreeRequestHead(topic.Table, topic.Cut, salt, topic.WithRecent);
         _pace = pace;
         _clock = clock;
         _onTheirWay = new InFlightRows(topic, replicas, figures, _head, clock);
@@ -343,7 +337,7 @@ internal sealed class Exchange
         {
             var some = RowFetchRequest.NextBatch(keys, done);
             done += some.Count;
-            var different = _topic.HasRecheck ? await StillDifferentAsync(some) : some;
+            var different = await StillDifferentAsync(some);
             await SendAsync(different, _topic.Driver, _topic.Peer);
             await SendAsync(different, _topic.Peer, _topic.Driver);
         }

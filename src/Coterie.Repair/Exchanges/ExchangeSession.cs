@@ -2,9 +2,7 @@ using System.Collections.Immutable;
 using Coterie.Cluster.Ring;
 using Coterie.Cluster.Transport;
 using Coterie.Model.Deletes;
-using Coterie.Model.Formats;
 using Coterie.Model.Messages;
-using Coterie.Model.Rows;
 using Coterie.Model.Threading;
 using Coterie.Model.Time;
 using Coterie.Model.Wire;
@@ -14,7 +12,7 @@ namespace Coterie.Repair.Exchanges;
 /// <summary>Runs one repair exchange. Each replica pair has a cut: the time up to which their deletions are known to match. The two replicas agree on floor,
 /// cuts and horizon, then compare their data. Once all of it is durable on both, their cut advances. See docs/decisions/0003-safe-deletes.md.</summary>
 internal sealed class ExchangeSession(
-    StorageId table, DeletionRules rules, ReplicaGroup group, NodeId driver, NodeId peer, ReplicaRequests replicas, DigestForm form, ExchangeClock clock)
+    StorageId table, DeletionRules rules, ReplicaGroup group, NodeId driver, NodeId peer, ReplicaRequests replicas, ExchangeClock clock)
 {
     /// <summary>The number of parts that an unthrottled exchange runs in parallel.</summary>
     private const int LanesMax = 2;
@@ -22,9 +20,6 @@ internal sealed class ExchangeSession(
     /// <summary>An exchange with a far peer splits into lanes once it has found different rows in this many ranges. Until then, lanes
     /// would only cost reads, because their bounds cut through leaves.</summary>
     private const int DifferentRangesOfOneLane = 3;
-
-    /// <summary>The cluster's format level.</summary>
-    public required FormatLevel Level { get; init; }
 
     /// <inheritdoc cref="Cluster.Membership.Distances.Overlap"/>
     public int Overlap { get; init; } = 1;
@@ -51,7 +46,7 @@ internal sealed class ExchangeSession(
         var agreed = await BeginAsync(begun);
         var topic = new ExchangeTopic(
             table, group, driver, peer, rules.CutOf(begun).Milliseconds, agreed.Horizon.Milliseconds, agreed.Cuts.Incarnations(),
-            WithRecent: agreed.IsIncomplete, DryRun: false, form);
+            WithRecent: agreed.IsIncomplete, DryRun: false);
         if (agreed.IsIncomplete)
         {
             // A replica that lost writes serves no reads until it has them back, so remove the throttle.
@@ -59,7 +54,7 @@ internal sealed class ExchangeSession(
         }
 
         await CompareAsync(topic, figures, salt, pace);
-        if (Level >= StampCeilings.Since && (agreed.IsIncomplete || group.IsMoving))
+        if (agreed.IsIncomplete || group.IsMoving)
         {
             await ShareCeilingAsync();
         }
@@ -75,14 +70,12 @@ internal sealed class ExchangeSession(
     /// <summary>Compares the replicas without negotiating or changing anything.</summary>
     public async Task RunDryAsync(CreationTime begun, ExchangeFigures figures, ulong salt, Pace pace)
     {
-        var topic = new ExchangeTopic(table, group, driver, peer, rules.CutOf(begun).Milliseconds, 0, [], WithRecent: false, DryRun: true, form);
+        var topic = new ExchangeTopic(table, group, driver, peer, rules.CutOf(begun).Milliseconds, 0, [], WithRecent: false, DryRun: true);
         await CompareAsync(topic, figures, salt, pace);
     }
 
     private async Task CompareAsync(ExchangeTopic topic, ExchangeFigures figures, ulong salt, Pace pace)
     {
-        topic = topic with { HasRecheck = Level >= KeyDigests.Since };
-
         // Moves and refills copy large pages, and a move overlaps whole exchanges.
         if (Overlap <= LanesMax || topic.WithRecent || group.IsMoving)
         {

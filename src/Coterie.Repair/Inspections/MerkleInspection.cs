@@ -2,7 +2,6 @@ using Coterie.Cluster.Ring;
 using Coterie.Cluster.Transport;
 using Coterie.Model.Keys;
 using Coterie.Model.Messages;
-using Coterie.Model.Rows;
 using Coterie.Model.Wire;
 using Coterie.Repair.Exchanges;
 
@@ -19,9 +18,8 @@ namespace Coterie.Repair.Inspections;
 /// <param name="left">One replica.</param>
 /// <param name="right">The other replica.</param>
 /// <param name="salt">The digest salt, new for each inspection.</param>
-/// <param name="form">The form of the digests.</param>
 public sealed class MerkleInspection(
-    IMessenger messenger, NodeId self, StorageId table, IReadOnlyList<TokenSpan> shared, NodeId left, NodeId right, ulong salt, DigestForm form)
+    IMessenger messenger, NodeId self, StorageId table, IReadOnlyList<TokenSpan> shared, NodeId left, NodeId right, ulong salt)
 {
     /// <summary>The maximum number of subranges per step; small, because they are displayed to a user.</summary>
     public const int PartsMax = 4;
@@ -32,7 +30,7 @@ public sealed class MerkleInspection(
     private const int RangesPerRequest = 64;
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(3);
 
-    private readonly TreeRequestHead _head = new(table, Cut: 0, salt, WithRecent: true, form);
+    private readonly TreeRequestHead _head = new(table, Cut: 0, salt, WithRecent: true);
 
     /// <summary>All keys of the table.</summary>
     public KeyRange Whole { get; } = KeyRange.OfTokens(table, Token.Minimum, new Token(long.MaxValue));

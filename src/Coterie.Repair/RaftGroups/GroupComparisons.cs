@@ -34,11 +34,11 @@ public sealed class GroupComparisons(ClusterContext cluster, ComparisonPace pace
             .Where(table => differing.Contains((group, table.StorageId))))
         : [];
 
-    /// <summary>The groups that this node drives, each with its tables. Empty below the format level of comparisons.</summary>
+    /// <summary>The groups that this node drives, each with its tables.</summary>
     internal List<(ReplicaGroup Group, List<TableSchema> Tables)> Driven()
     {
         var metadata = cluster.Metadata.Current;
-        return metadata.FormatLevel < GroupRound.Since ? [] :
+        return
         [
             .. from keyspace in metadata.Stored.Values
                where keyspace.IsLeaderBased

@@ -11,7 +11,6 @@ namespace Coterie.Replica.Deletes;
 /// <param name="leaf">A leaf that was clean before the read began.</param>
 internal sealed class LeafRemainder(Leaf leaf)
 {
-    private readonly DigestForm _form = leaf.Form;
     private UInt128 _hash;
     private long _count;
     
@@ -25,14 +24,14 @@ internal sealed class LeafRemainder(Leaf leaf)
     /// <exception cref="Model.MalformedDataException">A row cannot be decoded.</exception>
     public void Replace(ReadOnlySpan<byte> key, ReadOnlySpan<byte> row, ReadOnlySpan<byte> left)
     {
-        if (EntryHash.TryOf(_form, key, row, out var before))
+        if (EntryHash.TryOf(key, row, out var before))
         {
             _hash -= before;
             _count--;
         }
 
         _settled += left.IsEmpty || RowPurge.OldestPurgeable(left) == long.MaxValue ? 1 : 0;
-        if (!left.IsEmpty && EntryHash.TryOf(_form, key, left, out var after))
+        if (!left.IsEmpty && EntryHash.TryOf(key, left, out var after))
         {
             _hash += after;
             _count++;
@@ -41,6 +40,6 @@ internal sealed class LeafRemainder(Leaf leaf)
 
     /// <summary>Returns the leaf after the sweep. Null if the leaf must be read again, or is empty and must be merged. Runs on the writer loop.</summary>
     public Leaf? ToLeaf() => leaf.IsClean && leaf.Count + _count > 0
-        ? Leaf.Clean(leaf.Start, _form, leaf.Hash + _hash, leaf.Count + _count, OldestLeft ?? leaf.OldestPurgeable, Math.Max(0, leaf.Tombstones - _settled))
+        ? Leaf.Clean(leaf.Start, leaf.Hash + _hash, leaf.Count + _count, OldestLeft ?? leaf.OldestPurgeable, Math.Max(0, leaf.Tombstones - _settled))
         : null;
 }

@@ -87,7 +87,7 @@ internal sealed class LeafDifferences(
         try
         {
             rows.Truncate(0);
-            var difference = Read(log.After, leaf.Form, key, rows).Minus(Read(log.Before, leaf.Form, key, rows));
+            var difference = Read(log.After, key, rows).Minus(Read(log.Before, key, rows));
             leaves.Tracker.Apply(leaf, difference, rows.Length);
             return true;
         }
@@ -98,7 +98,7 @@ internal sealed class LeafDifferences(
         }
     }
 
-    private LeafSum Read(IStorageReader snapshot, DigestForm form, ReadOnlySpan<byte> key, PooledBuffer rows)
+    private LeafSum Read(IStorageReader snapshot, ReadOnlySpan<byte> key, PooledBuffer rows)
     {
         var start = rows.Length;
         if (!StoredRows.TryGet(snapshot, key, rows))
@@ -107,6 +107,6 @@ internal sealed class LeafDifferences(
         }
 
         counters.RowsRead.Increment();
-        return LeafSum.Of(form, key, rows.Span[start..], _now);
+        return LeafSum.Of(key, rows.Span[start..], _now);
     }
 }

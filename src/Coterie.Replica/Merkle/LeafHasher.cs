@@ -1,4 +1,3 @@
-using Coterie.Model.Rows;
 using Coterie.Model.Time;
 using Coterie.Storage;
 using Coterie.Storage.Merkle;
@@ -90,13 +89,13 @@ public sealed class LeafHasher : IAsyncDisposable
     }
 
     /// <summary>Reads a leaf on the I/O pool. Returns null if the pool is full or the leaf cannot be read.</summary>
-    internal async Task<LeafReading?> TryReadAsync(IStorageReader store, LeafView view, DigestForm form, long costMax)
+    internal async Task<LeafReading?> TryReadAsync(IStorageReader store, LeafView view, long costMax)
     {
         try
         {
             var (now, bits) = (Now, _leaves.Bits);
             var read = StorageWork<LeafReading>.TryRun(
-                _engine, () => LeafReading.Of(form, store, view.Start, view.End, now, costMax, bits));
+                _engine, () => LeafReading.Of(store, view.Start, view.End, now, costMax, bits));
             return read is null ? null : await read;
         }
         catch (Exception exception)
@@ -151,7 +150,7 @@ public sealed class LeafHasher : IAsyncDisposable
         var (tried, rows, hashed) = (0, 0L, 0);
         for (var began = _time.GetTimestamp(); tried < views.Count && budget > 0 && _time.GetElapsedTime(began) < RehashTimeMax; tried++)
         {
-            if (await TryReadAsync(snapshot, views[tried], _tables.DigestForm, budget) is { } reading)
+            if (await TryReadAsync(snapshot, views[tried], budget) is { } reading)
             {
                 (rows, budget) = (rows + reading.RowsRead, budget - reading.Cost);
                 rewrites.Add(new LeafRewrite(_leaves, views[tried], reading));

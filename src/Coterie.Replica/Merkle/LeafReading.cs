@@ -30,30 +30,27 @@ internal sealed class LeafReading
     /// <summary>One for each row, and one more for each whole KiB in it.</summary>
     public long Cost { get; private set; }
 
-    public DigestForm Form { get; private init; }
-
     /// <param name="now">This node's current time. Data that expired before it counts as a tombstone.</param>
     /// <param name="costMax">Reading stops at the first leaf boundary after this <see cref="Cost"/>.</param>
     /// <param name="bits">See <see cref="MerkleLeaves.Bits"/>.</param>
     /// <exception cref="StorageCorruptException">The data on disk is corrupt.</exception>
     public static LeafReading Of(
-        DigestForm form, IStorageReader store, byte[] start, byte[] end, CreationTime now, long costMax, int bits = EntryHash.LeafBitsMin)
+        IStorageReader store, byte[] start, byte[] end, CreationTime now, long costMax, int bits = EntryHash.LeafBitsMin)
     {
         using var rows = StoredRows.Scan(store, start, end);
-        return Of(form, rows, start, now, costMax, bits);
+        return Of(rows, start, now, costMax, bits);
     }
 
     /// <summary>Reads a leaf from a cursor over its rows.</summary>
-    internal static LeafReading Of(
-        DigestForm form, RowCursor rows, byte[] start, CreationTime now, long costMax, int bits = EntryHash.LeafBitsMin)
+    internal static LeafReading Of(RowCursor rows, byte[] start, CreationTime now, long costMax, int bits = EntryHash.LeafBitsMin)
     {
-        var reading = new LeafReading { Form = form };
+        var reading = new LeafReading();
         var sum = LeafSum.Empty;
         while (rows.MoveNext())
         {
             reading.RowsRead++;
             reading.Cost += 1 + (rows.Row.Length / BytesPerCost);
-            var entry = LeafSum.Of(form, rows.Key, rows.Row, now);
+            var entry = LeafSum.Of(rows.Key, rows.Row, now);
             if (entry.Count > 0 && EntryHash.StartsLeaf(EntryHash.OfKey(rows.Key), bits) && !rows.Key.SequenceEqual(start))
             {
                 reading._contents.Add(new LeafContent(start, sum));

@@ -42,8 +42,8 @@ internal sealed class LeafRewrite(MerkleLeaves leaves, LeafView view, LeafReadin
             }
 
             parts.Add(state == LeafState.Clean
-                ? Leaf.Clean(start, reading.Form, sum)
-                : Leaf.Written(start, reading.Form, sum, state, view.Leaf.OldestPurgeable));
+                ? Leaf.Clean(start, sum)
+                : Leaf.Written(start, sum, state, view.Leaf.OldestPurgeable));
         }
 
         if (reading.ResumeAt is { } rest)

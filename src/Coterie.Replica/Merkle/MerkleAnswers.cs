@@ -50,7 +50,7 @@ internal sealed class MerkleAnswers(IStorageEngine engine, MerkleLeaves leaves)
         {
             unread.Clear();
             var left = HashedEntriesMax - rowsRead;
-            if (left <= 0 || !leaves.Survey.TrySummarize(head.Form, ranges[i].Lower, ranges[i].Upper, left, out var sum, unread))
+            if (left <= 0 || !leaves.Survey.TrySummarize(ranges[i].Lower, ranges[i].Upper, left, out var sum, unread))
             {
                 continue;
             }
@@ -94,7 +94,7 @@ internal sealed class MerkleAnswers(IStorageEngine engine, MerkleLeaves leaves)
             }
 
             rowsRead++;
-            if (!EntryHash.TryOf(head.Form, cursor.Key, cursor.Row, out var entry))
+            if (!EntryHash.TryOf(cursor.Key, cursor.Row, out var entry))
             {
                 continue;
             }
@@ -132,7 +132,7 @@ internal sealed class MerkleAnswers(IStorageEngine engine, MerkleLeaves leaves)
         for (var i = 0; i < digests.Length; i++)
         {
             row.ResetWrittenCount();
-            if (StoredRows.TryGet(engine, keys[i], row) && EntryHash.TryOf(head.Form, keys[i], row.WrittenSpan, out var hash))
+            if (StoredRows.TryGet(engine, keys[i], row) && EntryHash.TryOf(keys[i], row.WrittenSpan, out var hash))
             {
                 digests[i] = EntryHash.Short(hash, head.Salt);
             }
@@ -238,7 +238,7 @@ internal sealed class MerkleAnswers(IStorageEngine engine, MerkleLeaves leaves)
             }
 
             rowsRead++;
-            if (!EntryHash.TryOf(head.Form, cursor.Key, cursor.Row, out var hash))
+            if (!EntryHash.TryOf(cursor.Key, cursor.Row, out var hash))
             {
                 continue;
             }

@@ -29,7 +29,6 @@ public sealed class MerkleTreeBuilder(
 
     private readonly LeafJoiner _joiner = new(engine, writer, leaves);
     private readonly CleanLeaves _clean = new CleanLeaves(leaves.Survey, options, time);
-    private readonly LeafMigration _migration = new LeafMigration(leaves.Survey, tables);
 
     protected override async Task RunAsync()
     {
@@ -51,20 +50,7 @@ public sealed class MerkleTreeBuilder(
     {
         var budget = (long)(options.RowsPerSecond * options.Interval.TotalSeconds);
         var update = hasher.TryUpdateAsync(() => leaves.TakeDirty(budget, table => !tables.IsLeaderBased(new StorageId(table))), budget);
-        return await update is not { } rehashed || await MigrateAsync(budget - rehashed.RowsRead) || rehashed.Tried > 0;
-    }
-
-    /// <summary>Rehashes leaves of an old digest form, with the budget that the modified leaves left over.</summary>
-    /// <returns>Whether there was anything to migrate.</returns>
-    private async Task<bool> MigrateAsync(long budget)
-    {
-        var views = _migration.Take(tables.DigestForm, budget);
-        if (views.Count > 0 && ((await hasher.TryUpdateAsync(() => views, budget))?.Tried ?? 0) is var tried && tried < views.Count)
-        {
-            _migration.GoBackTo(views[tried]);
-        }
-
-        return views.Count > 0;
+        return await update is not { } rehashed || rehashed.Tried > 0;
     }
 
     /// <summary>Stores the hashes of tracked leaves, so that a crash does not make the node read them whole.</summary>
@@ -100,7 +86,7 @@ public sealed class MerkleTreeBuilder(
 
     private async Task TryCheckAsync(LeafView view)
     {
-        if (await hasher.TryReadAsync(engine, view, view.Form, long.MaxValue) is not { } reading)
+        if (await hasher.TryReadAsync(engine, view, long.MaxValue) is not { } reading)
         {
             return;
         }

@@ -19,7 +19,7 @@ public static class RangeDigest
             using var rows = StoredRows.Scan(engine, range.Lower, range.Upper);
             while (rows.MoveNext())
             {
-                sum += EntryHash.TryOf(DigestForm.Meaning, rows.Key, rows.Row, out var hash) ? hash : 0;
+                sum += EntryHash.TryOf(rows.Key, rows.Row, out var hash) ? hash : 0;
             }
         }
 

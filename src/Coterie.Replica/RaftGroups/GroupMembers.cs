@@ -3,7 +3,6 @@ using Coterie.Cluster.Membership;
 using Coterie.Cluster.Metadata.View;
 using Coterie.Cluster.Ring;
 using Coterie.Cluster.Transport;
-using Coterie.Model.Formats;
 using Coterie.Model.Metadata;
 using Coterie.Model.Threading;
 using Coterie.Replica.RaftGroups.Parts;
@@ -201,14 +200,9 @@ public sealed class GroupMembers : ILeaderView, IAsyncDisposable
         }
     }
 
-    /// <summary>Pauses the ticks if all members are idle. Never pauses at format level 0, since version 0.1.0 nodes consider a silent leader dead.</summary>
+    /// <summary>Pauses the ticks if all members are idle.</summary>
     private bool TryPauseTicks()
     {
-        if (_metadata.Current.FormatLevel == FormatLevel.Zero)
-        {
-            return false;
-        }
-
         using (_gate.Enter())
         {
             // Set the flag first: a member that wakes after it was checked then sees the pause and restarts the ticks.

@@ -67,12 +67,12 @@ internal sealed class LiveRowsDigest(IEngineSnapshot store, CreationTime liveAt)
         {
             var live = LivePartOf(key, row, follows);
             hash = 0;
-            counts = !live.IsEmpty && EntryHash.TryOf(DigestForm.Meaning, key, live, out hash);
+            counts = !live.IsEmpty && EntryHash.TryOf(key, live, out hash);
         }
         catch (MalformedDataException)
         {
             // An entry that cannot be decoded counts by its bytes. This member then differs from the others, and is refilled.
-            counts = EntryHash.TryOf(DigestForm.Encoding, key, row, out hash);
+            (counts, hash) = (true, EntryHash.OfBytes(key, row));
         }
 
         if (counts)

@@ -21,7 +21,7 @@ internal sealed class TimestampProposer(MemberContext member)
 
     public void Tick()
     {
-        if (member.Core.Role != RaftRole.Leader || !member.Parts.GroupTables.MayChange)
+        if (member.Core.Role != RaftRole.Leader)
         {
             return;
         }

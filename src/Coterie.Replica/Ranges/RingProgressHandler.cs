@@ -12,9 +12,6 @@ public sealed class RingProgressHandler(IMetadataView metadata, HorizonIndex hor
 {
     private long _paxos;
 
-    /// <summary>Whether this node is leaving and still has hints that it must first pass on.</summary>
-    public Func<bool> KeepsForOthers { private get; set; } = static () => false;
-
     /// <summary>Records that no accepted Paxos proposal is pending in the received ranges, as of this ring epoch.</summary>
     public void PaxosIsHandedOver(Epoch ring) => Atomic.Raise(ref _paxos, ring.Value);
 
@@ -25,7 +22,6 @@ public sealed class RingProgressHandler(IMetadataView metadata, HorizonIndex hor
         var ring = metadata.Current.Ring;
         var (all, unready) = horizons.Receiving();
         var lacksPaxos = all > 0 && ring.Change?.Step == RingStep.Joint && Volatile.Read(ref _paxos) < ring.Epoch.Value;
-        var hints = KeepsForOthers() ? 1 : 0;
-        return new RingProgress(ring.Epoch, all + hints, unready + hints + (lacksPaxos ? 1 : 0));
+        return new RingProgress(ring.Epoch, all, unready + (lacksPaxos ? 1 : 0));
     }
 }

@@ -171,9 +171,10 @@ public sealed class ReadHandler : IRequestHandler
         return ReplyStatus.Failed;
     }
 
-    /// <summary>Whether the flags can be combined. A brief reply omits dead rows, so it cannot give the newest timestamp or a digest of raw bytes.</summary>
-    private static bool IsKnown(ReadRequestHead head) => head <= (ReadRequestHead.Digest | ReadRequestHead.WithNewest | ReadRequestHead.ByMeaning)
-        || head is ReadRequestHead.Brief or (ReadRequestHead.Brief | ReadRequestHead.Digest | ReadRequestHead.ByMeaning);
+    /// <summary>Whether the flags can be combined. A brief reply omits dead rows, so it cannot give the newest timestamp.</summary>
+    private static bool IsKnown(ReadRequestHead head) =>
+        (head & (ReadRequestHead.Digest | ReadRequestHead.ByMeaning)) != ReadRequestHead.Digest
+        && head is <= ReadRequestHead.Brief or (ReadRequestHead.Brief | ReadRequestHead.Digest | ReadRequestHead.ByMeaning);
 
     private void HandleMany(in Request request)
     {

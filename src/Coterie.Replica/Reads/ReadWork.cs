@@ -1,7 +1,6 @@
 using Coterie.Cluster.Transport;
 using Coterie.Model.Pooling;
 using Coterie.Model.Reads;
-using Coterie.Model.Rows;
 using Coterie.Model.Time;
 using Coterie.Replica.Indexes;
 using Coterie.Replica.Paxos;
@@ -155,8 +154,7 @@ internal sealed class ReadWork(ReadHandler owner, IStorageEngine engine, ReadSou
         }
 
         var newest = (head & ReadRequestHead.WithNewest) == 0 ? WriteTimestamp.None : NewestTimestamp.OfResponse(_read.Response.Span);
-        var form = (head & ReadRequestHead.ByMeaning) == 0 ? DigestForm.Encoding : DigestForm.Meaning;
-        new ReadDigest(ReadDigest.HashOf(_read.Response.Span, form), newest).Encode(_digest);
+        new ReadDigest(ReadDigest.HashOf(_read.Response.Span), newest).Encode(_digest);
     }
 
     private void Refuse(ReplyStatus status)

@@ -17,7 +17,7 @@ public sealed class MajorityRecovery(ClusterContext cluster, IMetadataChanger ch
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan MaxWait = TimeSpan.FromMinutes(1);
 
-    /// <summary>Reports which majorities are lost, counting silent members as lost. Needs <see cref="RestartGroups.Level"/>.</summary>
+    /// <summary>Reports which majorities are lost, counting silent members as lost.</summary>
     public async Task<RecoveryReport> InspectAsync() => (await SurveyAsync([], isConfirmed: false)).Report();
 
     /// <param name="gone">The members that will not come back. Emptied members are found without being named.</param>
@@ -29,11 +29,6 @@ public sealed class MajorityRecovery(ClusterContext cluster, IMetadataChanger ch
     public async Task<(RecoveryReport Report, string? Refusal)> TakeOverAsync(
         ImmutableSortedSet<NodeId> gone, bool isConfirmed, RecoveryReport? accepted = null, string? datacenter = null)
     {
-        if (cluster.Metadata.Current.FormatLevel is var level && level < RestartGroups.Level)
-        {
-            return (RecoveryReport.None, $"this needs format level {RestartGroups.Level}, and the cluster uses {level}");
-        }
-
         var plan = await SurveyAsync(gone, isConfirmed: false);
         var refusal = Refusal(plan, datacenter);
         if (refusal is not null || !isConfirmed)

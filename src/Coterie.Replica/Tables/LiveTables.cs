@@ -1,7 +1,6 @@
 using System.Collections.Frozen;
 using Coterie.Cluster.Metadata.View;
 using Coterie.Model.Metadata;
-using Coterie.Model.Rows;
 using Coterie.Model.Schema;
 using Coterie.Replica.Tables;
 
@@ -14,9 +13,6 @@ namespace Coterie.Replica;
 public sealed class LiveTables(IMetadataView metadata)
 {
     private volatile Snapshot _snapshot = Snapshot.Of(metadata.Current);
-
-    /// <summary>The form of row digests that the cluster's nodes currently use.</summary>
-    public DigestForm DigestForm => metadata.Current.DigestForm;
 
     /// <summary>Requests routed by an earlier epoch are refused (<see cref="Model.Metadata.Ring.RingState.LeastPlaced"/>).</summary>
     public Epoch LeastPlaced => metadata.Current.Ring.LeastPlaced;

@@ -1,7 +1,6 @@
 using System.IO.Hashing;
 using Coterie.Cluster.Ring;
 using Coterie.Cluster.Transport;
-using Coterie.Model.Feeds;
 using Coterie.Model.Keys;
 using Coterie.Model.Messages;
 using Coterie.Model.Mutations;
@@ -60,12 +59,9 @@ internal sealed class MajorityCheck
     }
 
     /// <summary>Asks the replicas of these pending rows. They answer while the rows are read, so a round takes no longer.</summary>
-    /// <returns>
-    /// Null if no check is made: below the format level that has it, and in a leader-based keyspace, where only a
-    /// committed write has a pending row.
-    /// </returns>
+    /// <returns>Null in a leader-based keyspace, where only a committed write has a pending row.</returns>
     public static MajorityCheck? Begin(FeedRows rows, int shard, IReadOnlyCollection<byte[]> keys) =>
-        rows.IsLeaderBased || rows.Cluster.Metadata.Current.FormatLevel < FeedOptions.MajoritySince ? null : new(rows, shard, keys);
+        rows.IsLeaderBased ? null : new(rows, shard, keys);
 
     /// <summary>Returns those of the writes that a majority has. The others stay pending, and are offered again.</summary>
     /// <remarks>

@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using Coterie.Model.Rows;
 
 namespace Coterie.Storage.Merkle;
 
@@ -12,13 +11,17 @@ public sealed class Leaf
     private const int RecordBytes = 1 + 16 + 8 + 8;
     private const int TombstonesRecordBytes = RecordBytes + 8;
     private const byte DirtyState = 0;
-    private const byte CleanState = 1;
+
+    /// <summary>
+    /// The state bytes of clean leaves at format level 0, without and with a tombstone count. Their hashes cover the rows' encoding, which
+    /// is no longer compared, so they are loaded as dirty. Nothing else in them is used, because writes do not update such a record.
+    /// </summary>
+    private const byte EncodingState = 1, EncodingTombstonesState = 2;
+
+    private const byte CleanState = 3;
 
     /// <summary>The state byte of a clean leaf whose record ends with a tombstone count. Leaves without tombstones omit the count.</summary>
-    private const byte TombstonesState = 2;
-
-    /// <summary>Added to a clean leaf's state byte if its hash covers the rows' meaning instead of their encoding. Since format level 1.</summary>
-    private const byte MeaningStates = 2;
+    private const byte TombstonesState = 4;
 
     /// <summary>The totals of the index that the leaf is in; null before it is added and after it is replaced.</summary>
     private LeafTotals? _totals;
@@ -42,9 +45,6 @@ public sealed class Leaf
 
     /// <summary>The sum of the entries' hashes; valid only while the leaf is clean or tracked.</summary>
     public UInt128 Hash { get; private set; }
-
-    /// <summary>Whether <see cref="Hash"/> was computed from the rows' encoding or from their meaning.</summary>
-    public DigestForm Form { get; private set; }
 
     /// <summary>The number of entries when the leaf was last hashed.</summary>
     public long Count { get; private set; }
@@ -90,21 +90,21 @@ public sealed class Leaf
     public static Leaf Dirty(byte[] start, long oldestPurgeable = long.MinValue, long writes = 0) =>
         new(start) { OldestPurgeable = oldestPurgeable, WritesSince = (int)Math.Clamp(writes, 0, int.MaxValue) };
 
-    public static Leaf Clean(byte[] start, DigestForm form, UInt128 hash, long count, long oldestPurgeable, long tombstones = 0) =>
-        Clean(start, form, new LeafSum(hash, count, oldestPurgeable, tombstones));
+    public static Leaf Clean(byte[] start, UInt128 hash, long count, long oldestPurgeable, long tombstones = 0) =>
+        Clean(start, new LeafSum(hash, count, oldestPurgeable, tombstones));
 
-    public static Leaf Clean(byte[] start, DigestForm form, in LeafSum sum)
+    public static Leaf Clean(byte[] start, in LeafSum sum)
     {
-        var leaf = new Leaf(start) { Form = form };
+        var leaf = new Leaf(start);
         leaf.SetClean(sum);
         return leaf;
     }
 
     /// <summary>A leaf that has been written to since its sum was computed.</summary>
     /// <param name="oldestWritten">A lower bound on the purgeable times of those writes.</param>
-    public static Leaf Written(byte[] start, DigestForm form, in LeafSum sum, LeafState state, long oldestWritten)
+    public static Leaf Written(byte[] start, in LeafSum sum, LeafState state, long oldestWritten)
     {
-        var leaf = Clean(start, form, sum);
+        var leaf = Clean(start, sum);
         leaf.SetState(state);
         leaf.NoteCreated(oldestWritten);
         return leaf;
@@ -113,22 +113,20 @@ public sealed class Leaf
     /// <exception cref="MalformedDataException">The bytes are not a valid leaf record.</exception>
     public static Leaf Decode(ReadOnlySpan<byte> start, ReadOnlySpan<byte> record)
     {
-        if (record.Length == 1 && record[0] == DirtyState)
+        if (record is [DirtyState] or ([EncodingState, ..] and { Length: RecordBytes })
+            or ([EncodingTombstonesState, ..] and { Length: TombstonesRecordBytes }))
         {
             return new Leaf(start.ToArray());
         }
 
-        var form = record.Length > 0 && record[0] > TombstonesState ? DigestForm.Meaning : DigestForm.Encoding;
-        var state = record.Length > 0 ? record[0] - (form == DigestForm.Meaning ? MeaningStates : 0) : DirtyState;
-        var hasTombstones = record.Length == TombstonesRecordBytes && state == TombstonesState;
-        if (!hasTombstones && (record.Length != RecordBytes || state != CleanState))
+        var hasTombstones = record.Length == TombstonesRecordBytes && record[0] == TombstonesState;
+        if (!hasTombstones && (record.Length != RecordBytes || record[0] != CleanState))
         {
             throw new MalformedDataException($"A leaf's record of {record.Length} bytes.");
         }
 
         return Clean(
             start.ToArray(),
-            form,
             BinaryPrimitives.ReadUInt128BigEndian(record[1..]),
             BinaryPrimitives.ReadInt64BigEndian(record[17..]),
             BinaryPrimitives.ReadInt64BigEndian(record[25..]),
@@ -150,7 +148,7 @@ public sealed class Leaf
     internal void PutClean(StorageBatch batch)
     {
         Span<byte> record = stackalloc byte[TombstonesRecordBytes];
-        record[0] = (byte)((Tombstones > 0 ? TombstonesState : CleanState) + (Form == DigestForm.Meaning ? MeaningStates : 0));
+        record[0] = Tombstones > 0 ? TombstonesState : CleanState;
         BinaryPrimitives.WriteUInt128BigEndian(record[1..], Hash);
         BinaryPrimitives.WriteInt64BigEndian(record[17..], Count);
         BinaryPrimitives.WriteInt64BigEndian(record[25..], OldestPurgeable);

@@ -16,9 +16,9 @@ public sealed class LeafJoin(MerkleLeaves leaves, IReadOnlyList<Leaf> adjacent) 
 
         var first = adjacent[0];
         var sum = adjacent.Aggregate(LeafSum.Empty, static (total, leaf) => total.Plus(leaf.Sum));
-        var joined = Leaf.Clean(first.Start, first.Form, sum);
+        var joined = Leaf.Clean(first.Start, sum);
         joined.LastBatch = adjacent.Max(static leaf => leaf.LastBatch);
-        if (adjacent.Any(leaf => !leaf.IsClean || leaf.IsUpdating || leaf.Form != first.Form))
+        if (adjacent.Any(leaf => !leaf.IsClean || leaf.IsUpdating))
         {
             joined.SetState(LeafState.Unknown);
         }

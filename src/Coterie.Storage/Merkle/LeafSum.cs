@@ -14,9 +14,9 @@ public readonly record struct LeafSum(UInt128 Hash, long Count, long OldestPurge
     /// <summary>The sum of one entry; empty if its row has no logical content.</summary>
     /// <param name="now">Data that expired before this time counts as a tombstone.</param>
     /// <exception cref="MalformedDataException">The row cannot be decoded.</exception>
-    public static LeafSum Of(DigestForm form, ReadOnlySpan<byte> key, ReadOnlySpan<byte> row, CreationTime now)
+    public static LeafSum Of(ReadOnlySpan<byte> key, ReadOnlySpan<byte> row, CreationTime now)
     {
-        if (!EntryHash.TryOf(form, key, row, out var hash))
+        if (!EntryHash.TryOf(key, row, out var hash))
         {
             return Empty;
         }

@@ -42,12 +42,11 @@ public sealed class LeafSurvey
 
     /// <summary>Statistics of a table's leaves; all zero if it has none.</summary>
     /// <param name="table">The table's storage id.</param>
-    /// <param name="form">If not null, leaves with a hash of another form are counted too.</param>
-    public TableLeaves Describe(uint table, DigestForm? form = null)
+    public TableLeaves Describe(uint table)
     {
         using (_lock.Enter())
         {
-            return _tables.GetValueOrDefault(table)?.Totals.Describe(form) ?? default;
+            return _tables.GetValueOrDefault(table)?.Totals.Describe() ?? default;
         }
     }
 
@@ -56,7 +55,7 @@ public sealed class LeafSurvey
     /// Lists the other leaves, which the caller must read. Returns false if those have more than an estimated
     /// <paramref name="entriesMax"/> entries.
     /// </summary>
-    public bool TrySummarize(DigestForm form, byte[] lower, byte[] upper, long entriesMax, out RangeSum sum, List<LeafView> unread)
+    public bool TrySummarize(byte[] lower, byte[] upper, long entriesMax, out RangeSum sum, List<LeafView> unread)
     {
         sum = default;
         var entries = 0L;
@@ -64,7 +63,7 @@ public sealed class LeafSurvey
         foreach (var view in Walk(_indexOf, lower, upper))
         {
             var isWhole = passed.AsSpan().SequenceCompareTo(view.Start) <= 0 && upper.AsSpan().SequenceCompareTo(view.End) >= 0;
-            if (view.HasHash && view.Form == form && isWhole)
+            if (view.HasHash && isWhole)
             {
                 sum = new RangeSum(sum.Hash + view.Hash, sum.Count + view.Count, Math.Max(sum.LastBatch, view.LastBatch));
             }
@@ -145,19 +144,13 @@ public sealed class LeafSurvey
         [.. Walk(_indexOf, lower, upper).Where(view => view.OldestPurgeable < horizon).Take(max)];
 
     /// <summary>The table's clean and tracked leaves from this key on, in order, until their entries reach the limit.</summary>
-    public List<LeafView> HashedFrom(byte[] from, long entriesMax) => From(from, entriesMax, static view => view.HasHash);
-
-    /// <summary>Like HashedFrom, but only the leaves with a valid hash of another form.</summary>
-    public List<LeafView> OfOtherForm(DigestForm form, byte[] from, long entriesMax) =>
-        From(from, entriesMax, view => view.HasHash && view.Form != form);
-
-    private List<LeafView> From(byte[] from, long entriesMax, Func<LeafView, bool> isWanted)
+    public List<LeafView> HashedFrom(byte[] from, long entriesMax)
     {
         var views = new List<LeafView>();
         var entries = 0L;
         foreach (var view in Walk(_tables.GetValueOrDefault, from, MerkleLeaves.EndOfTable(BinaryPrimitives.ReadUInt32BigEndian(from))))
         {
-            if (!isWanted(view) || view.Start.AsSpan().SequenceCompareTo(from) < 0)
+            if (!view.HasHash || view.Start.AsSpan().SequenceCompareTo(from) < 0)
             {
                 continue;
             }

@@ -3,12 +3,11 @@ using Coterie.Model.Rows;
 namespace Coterie.Storage.Merkle;
 
 /// <summary>Statistics of a table's Merkle leaves. Entries and tombstones (or expired cells) are as of each leaf's last hash.</summary>
-/// <param name="OtherForm">The number of clean leaves whose hash has a form other than the requested one.</param>
-public readonly record struct TableLeaves(int Leaves, int Dirty, long Entries, long Tombstones = 0, int OtherForm = 0);
+public readonly record struct TableLeaves(int Leaves, int Dirty, long Entries, long Tombstones = 0);
 
 /// <summary>A snapshot of a leaf, which covers the keys from <paramref name="Start"/> up to <paramref name="End"/>.</summary>
 public readonly record struct LeafView(
-    Leaf Leaf, byte[] Start, byte[] End, LeafState State, DigestForm Form, UInt128 Hash, long Count, long OldestPurgeable,
+    Leaf Leaf, byte[] Start, byte[] End, LeafState State, UInt128 Hash, long Count, long OldestPurgeable,
     long LastBatch, int WritesSince, long Tombstones)
 {
     public bool IsClean => State == LeafState.Clean;
@@ -19,6 +18,6 @@ public readonly record struct LeafView(
     public long EstimatedEntries => (Count == 0 && !IsClean ? 1 << EntryHash.LeafBitsMin : Count) + WritesSince;
 
     internal static LeafView Of(Leaf leaf, byte[] end) =>
-        new(leaf, leaf.Start, end, leaf.State, leaf.Form, leaf.Hash, leaf.Count, leaf.OldestPurgeable, leaf.LastBatch,
+        new(leaf, leaf.Start, end, leaf.State, leaf.Hash, leaf.Count, leaf.OldestPurgeable, leaf.LastBatch,
             leaf.WritesSince, leaf.Tombstones);
 }

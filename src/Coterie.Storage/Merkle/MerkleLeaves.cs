@@ -85,7 +85,7 @@ public sealed class MerkleLeaves
         using (_lock.Enter())
         {
             var before = Bits;
-            var entries = _tables.Values.Select(static index => index.Totals.Describe(null))
+            var entries = _tables.Values.Select(static index => index.Totals.Describe())
                 .Sum(static table => Math.Max(table.Entries, (table.Dirty - 1L) << EntryHash.LeafBitsMin));
             while (entries >> Bits > _leavesMax)
             {

@@ -177,7 +177,7 @@ public sealed class ConditionalWriteCoordinatorTests : IMessenger, ILiveness, IL
     {
         _value = _changes.TryDequeue(out var change) ? change : _value;
         var rows = Response();
-        var isEqual = ReadDigest.HashOf(rows, request.Form) == request.Expected;
+        var isEqual = ReadDigest.HashOf(rows) == request.Expected;
         if (isEqual)
         {
             _value = System.Text.Encoding.UTF8.GetString(request.Mutation);

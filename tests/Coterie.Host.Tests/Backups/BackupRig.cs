@@ -5,6 +5,7 @@ using Coterie.Backups.Writing;
 using Coterie.Host.Backups;
 using Coterie.Host.ObjectStores;
 using Coterie.Host.Start;
+using Coterie.Model.Formats;
 using Coterie.Model.Metadata;
 using Coterie.Storage.Rocks;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -17,7 +18,7 @@ internal sealed class BackupRig : IDisposable
 {
     public const int FileBytes = 40_000;
 
-    private static readonly ClusterMetadata Metadata = Members.Of(Members.Node(1)) with { FormatLevel = BackupManifest.Since };
+    private static readonly ClusterMetadata Metadata = Members.Of(Members.Node(1)) with { FormatLevel = FormatLevel.Newest };
 
     private readonly DirectoryInfo _checkpoint = Directory.CreateTempSubdirectory("coterie-checkpoint-");
     private readonly BackupPurge _purge;

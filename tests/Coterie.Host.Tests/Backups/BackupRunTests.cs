@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Text.Json;
 using Coterie.Backups.Catalog;
 using Coterie.Backups.Context;
 using Coterie.Backups.Writing;
@@ -102,17 +101,6 @@ public sealed class BackupRunTests
         Assert.False(await own.TryTakeAsync(_cluster.Metadata.Nodes.Keys, CancellationToken.None));
         other.Release();
         Assert.True(await own.TryTakeAsync(_cluster.Metadata.Nodes.Keys, CancellationToken.None));
-    }
-
-    [Fact]
-    public async Task Below_level_10_the_requests_are_those_of_released_versions()
-    {
-        await RunAsync(new BackupStep("/backups", "one", Keep: 2));
-
-        var requests = _cluster.Requests.Where(static request => request.Body.Length > 0)
-            .Select(static request => (request.Path, JsonSerializer.Deserialize(request.Body, BackupJson.Default.BackupRequest)!));
-        var released = new BackupRequest("/backups", "one", 2);
-        Assert.Equal([("/backup-hold", released), ("/backup-part", released), ("/backup-keep", released)], requests.Distinct());
     }
 
     private async Task<BackupRun> RunAsync(BackupStep step)

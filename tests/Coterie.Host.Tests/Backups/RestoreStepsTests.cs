@@ -241,19 +241,20 @@ public sealed class RestoreStepsTests
     }
 
     [Theory]
-    [InlineData(9, long.MinValue)]
-    [InlineData(10, -5)]
-    public async Task A_position_is_recorded_once_all_members_can_read_it(ushort level, long expected)
+    [InlineData(10)]
+    [InlineData(11)]
+    public async Task A_position_is_recorded_in_the_marker_of_the_level_at_which_the_restore_began(ushort level)
     {
         var cluster = new MadeUpCluster(Empty with { FormatLevel = new(level) });
         var step = new RestoreSteps(new RestorePlan(All with { Replace = true }, [Part("one", Shop)], Shop), cluster.Metadata, Guid.NewGuid()).Left[0];
         var schema = new RestoredSchema(cluster, () => cluster.Metadata, Shop, TimeProvider.System, static _ => { });
         await schema.CreateAsync(step, CancellationToken.None);
+        await cluster.ChangeAsync(new RaiseFormatLevel(FormatLevel.Newest), CancellationToken.None);
 
         await schema.MarkAsync(step, "basis", new(-5), CancellationToken.None);
 
         var marked = cluster.Metadata.Table("shop", step.Target)!;
-        Assert.Equal((step.Mark, expected), (RestoreMark.Of(marked), RestoreMark.DoneOf(marked, "basis").Value));
+        Assert.Equal((step.Mark, -5L), (RestoreMark.Of(marked), RestoreMark.DoneOf(marked, "basis").Value));
     }
 
     [Fact]
@@ -352,6 +353,13 @@ public sealed class RestoreStepsTests
         public Task<ChangeResult> ChangeAsync(MetadataChange change, CancellationToken cancellationToken)
         {
             Step();
+
+            // Below format level 11, a restore marked its tables only in their comments.
+            if (change is CreateTable { Table: var table } marked && Metadata.FormatLevel < RestoreMark.TypedSince)
+            {
+                change = marked with { Table = table.WithOptions(table.Options with { Restore = null }) };
+            }
+
             var isRefused = change is CreateTable create && create.Table.Name == RefusedTable;
             var outcome = MetadataTransition.Apply(Metadata, isRefused ? new DropTable("shop", "missing", IfExists: false) : change);
             Metadata = outcome.Metadata;

@@ -4,7 +4,6 @@ using Coterie.Dynamo;
 using Coterie.Dynamo.Backups;
 using Coterie.Dynamo.Tables;
 using Coterie.Host.Backups;
-using Coterie.Model.Formats;
 using Coterie.Model.Ids;
 using Coterie.Model.Metadata;
 using Coterie.Model.Metadata.Access;
@@ -104,7 +103,7 @@ public sealed class TableBackupTests(StoreCluster cluster)
         var plain = cluster[0].Metadata.Table("dynamodb", "marked")!;
         await cluster.AskAsync("DeleteTable", Table);
         await KeepOneAsync("awaited");
-        var marked = new RestoreMark("awaited", null).On(plain.Options, FormatLevel.Newest);
+        var marked = new RestoreMark("awaited", null).On(plain.Options);
         await cluster.ChangeAsync(new CreateTable(new("dynamodb", "marked", Guid.NewGuid(), default, plain.Columns, marked), false));
         await cluster[1].ConfirmMetadataAsync("");
         await cluster[2].ConfirmMetadataAsync("");

@@ -2,7 +2,6 @@ using System.Buffers;
 using Coterie.Model.Ids;
 using Coterie.Model.Messages;
 using Coterie.Model.Reads;
-using Coterie.Model.Rows;
 using Coterie.Model.Tests.Golden;
 using Coterie.Model.Wire;
 
@@ -42,7 +41,7 @@ public sealed class LeaderFormatTests
         $"asked-write {Hex(Asked)}",
         $"progress {Hex(new GroupProgress(3, true, 100, 98).ToBytes())}",
         $"compare-and-set {Hex(Encoded())}",
-        $"hash-of-nothing {CompareAndSet.HashOfNothing(DigestForm.Encoding):X32}",
+        $"hash-of-nothing {CompareAndSet.HashOfNothing():X32}",
     ]);
 
     [Fact]
@@ -85,7 +84,7 @@ public sealed class LeaderFormatTests
             Assert.Throws<MalformedDataException>(() => _ = CompareAndSet.Read(cut));
         }
 
-        Assert.Equal(DigestForm.Meaning, CompareAndSet.Read([2, .. request.AsSpan(1)]).Form);
+        Assert.Throws<MalformedDataException>(() => _ = CompareAndSet.Read([1, .. request.AsSpan(1)]));
         Assert.Throws<MalformedDataException>(() => _ = CompareAndSet.Read([3, .. request.AsSpan(1)]));
         Assert.Throws<MalformedDataException>(static () => LeaderReply.Read(new byte[] { 9 }));
         Assert.Throws<MalformedDataException>(static () => LeaderReply.Read(new byte[] { 1, 2, 3 }));
@@ -96,7 +95,7 @@ public sealed class LeaderFormatTests
     private static byte[] Encoded()
     {
         var bytes = new ArrayBufferWriter<byte>();
-        CompareAndSet.Write(bytes, Read, UInt128.MaxValue, DigestForm.Encoding, [9, 9]);
+        CompareAndSet.Write(bytes, Read, UInt128.MaxValue, [9, 9]);
         return bytes.WrittenSpan.ToArray();
     }
 

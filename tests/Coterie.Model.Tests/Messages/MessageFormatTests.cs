@@ -3,7 +3,6 @@ using Coterie.Model.Deletes;
 using Coterie.Model.Ids;
 using Coterie.Model.Keys;
 using Coterie.Model.Messages;
-using Coterie.Model.Rows;
 using Coterie.Model.Time;
 using Coterie.Model.Wire;
 
@@ -22,7 +21,7 @@ public sealed class MessageFormatTests
     private static readonly StorageId Table = new(7);
     private static readonly NodeId[] Nodes = [new(new Guid(1, 0, 0, new byte[8])), new(new Guid(2, 0, 0, new byte[8]))];
     private static readonly PairCuts SomeCuts = PairCuts.From([0, 3], [900]);
-    private static readonly TreeRequestHead Head = new(Table, 900, 0xAA, WithRecent: true, DigestForm.Meaning);
+    private static readonly TreeRequestHead Head = new(Table, 900, 0xAA, WithRecent: true);
     private static readonly KeyRange Range = new([0, 0, 0, 7], [0, 0, 0, 8]);
     private static readonly byte[] Key = [0, 0, 0, 7, 1];
     private static readonly RowSummary Summary = new(Key, 0xBB, 10, IsRecent: true, HasOldTombstone: true);

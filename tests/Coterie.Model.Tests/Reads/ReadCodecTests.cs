@@ -53,7 +53,7 @@ public sealed class ReadCodecTests
         Assert.True(ReadResponse.Decode(Response(stopped: true, leftOut: 5)).IsBrief);
         Assert.False(ReadResponse.Decode(Response(stopped: true)).IsBrief);
         Assert.Equal(
-            ReadDigest.HashOf(Response(stopped: true), DigestForm.Meaning) + 5, ReadDigest.HashOf(Response(stopped: true, leftOut: 5), DigestForm.Meaning));
+            ReadDigest.HashOf(Response(stopped: true)) + 5, ReadDigest.HashOf(Response(stopped: true, leftOut: 5)));
     }
 
     [Fact]
@@ -92,13 +92,11 @@ public sealed class ReadCodecTests
         Assert.Equal(all.Max(), response.Newest());
     }
 
-    [Theory]
-    [InlineData(DigestForm.Encoding)]
-    [InlineData(DigestForm.Meaning)]
-    public void Digests_distinguish_partial_from_complete_responses(DigestForm form)
+    [Fact]
+    public void Digests_distinguish_partial_from_complete_responses()
     {
-        Assert.Equal(ReadDigest.HashOf(Response(stopped: true), form), ReadDigest.HashOf(Response(stopped: true), form));
-        Assert.NotEqual(ReadDigest.HashOf(Response(stopped: true), form), ReadDigest.HashOf(Response(stopped: false), form));
+        Assert.Equal(ReadDigest.HashOf(Response(stopped: true)), ReadDigest.HashOf(Response(stopped: true)));
+        Assert.NotEqual(ReadDigest.HashOf(Response(stopped: true)), ReadDigest.HashOf(Response(stopped: false)));
     }
 
     [Fact]
@@ -127,7 +125,7 @@ public sealed class ReadCodecTests
     public void The_encoding_matches_the_golden_file()
     {
         var digest = new ArrayBufferWriter<byte>();
-        new ReadDigest(ReadDigest.HashOf(Response(stopped: true), DigestForm.Encoding), new WriteTimestamp(7)).Encode(digest);
+        new ReadDigest(ReadDigest.HashOf(Response(stopped: true)), new WriteTimestamp(7)).Encode(digest);
         GoldenFile.Check("reads.txt",
         [
             "single " + Convert.ToHexString(Encode(Command("single"))),
@@ -138,7 +136,7 @@ public sealed class ReadCodecTests
             "stopped " + Convert.ToHexString(Response(stopped: true)),
             "brief " + Convert.ToHexString(Response(stopped: true, leftOut: new UInt128(1, 2))),
             "digest " + Convert.ToHexString(digest.WrittenSpan),
-            "meaning " + ReadDigest.HashOf(Response(stopped: true), DigestForm.Meaning).ToString("X32", System.Globalization.CultureInfo.InvariantCulture),
+            "meaning " + ReadDigest.HashOf(Response(stopped: true)).ToString("X32", System.Globalization.CultureInfo.InvariantCulture),
         ]);
     }
 

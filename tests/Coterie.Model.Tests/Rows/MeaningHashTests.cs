@@ -34,9 +34,8 @@ public sealed class MeaningHashTests
     [Fact]
     public void A_header_with_only_the_ranges_flag_has_no_meaning_hash()
     {
-        Assert.False(EntryHash.TryOf(DigestForm.Meaning, Key, RowWriter.HeaderWithRanges, out var hash));
+        Assert.False(EntryHash.TryOf(Key, RowWriter.HeaderWithRanges, out var hash));
         Assert.Equal(UInt128.Zero, hash);
-        Assert.True(EntryHash.TryOf(DigestForm.Encoding, Key, RowWriter.HeaderWithRanges, out _));
     }
 
     [Fact]
@@ -44,14 +43,14 @@ public sealed class MeaningHashTests
         RowGen.Encoded.Where(row => Of(row) != 0).ForAll(
             row =>
             {
-                EntryHash.TryOf(DigestForm.Meaning, [.. Key, 0], row, out var other);
+                EntryHash.TryOf([.. Key, 0], row, out var other);
                 Assert.NotEqual(Of(row), other);
             },
             Iterations);
 
     private static UInt128 Of(byte[] row)
     {
-        EntryHash.TryOf(DigestForm.Meaning, Key, row, out var hash);
+        EntryHash.TryOf(Key, row, out var hash);
         return hash;
     }
 

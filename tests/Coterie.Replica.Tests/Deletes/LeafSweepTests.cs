@@ -154,7 +154,7 @@ public sealed class LeafSweepTests : IAsyncLifetime, IStorageWriter
     {
         foreach (var view in _replica.Leaves.Survey.HashedFrom(TreeFixture.Whole.Lower, long.MaxValue).Where(view => view.IsClean))
         {
-            var content = Assert.Single(LeafReading.Of(view.Form, _replica.Engine, view.Start, view.End, Horizon, long.MaxValue).Contents).Sum;
+            var content = Assert.Single(LeafReading.Of(_replica.Engine, view.Start, view.End, Horizon, long.MaxValue).Contents).Sum;
             Assert.Equal((content.Hash, content.Count), (view.Hash, view.Count));
             Assert.True(content.OldestPurgeable >= Horizon.Milliseconds && view.OldestPurgeable <= content.OldestPurgeable);
         }

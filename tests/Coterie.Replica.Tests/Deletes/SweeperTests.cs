@@ -4,7 +4,6 @@ using Coterie.Model.Deletes;
 using Coterie.Model.Ids;
 using Coterie.Model.Keys;
 using Coterie.Model.Reads;
-using Coterie.Model.Rows;
 using Coterie.Model.Time;
 using Coterie.Replica.Deletes;
 using Coterie.Replica.Mutations;
@@ -264,17 +263,15 @@ public sealed class SweeperTests : IAsyncLifetime, IStorageWriter
         Assert.NotEqual(large, Row("a", RowKey(3)));
     }
 
-    [Theory]
-    [InlineData(DigestForm.Encoding)]
-    [InlineData(DigestForm.Meaning)]
-    public async Task A_swept_clean_leaf_has_the_hash_of_its_remaining_rows(DigestForm form)
+    [Fact]
+    public async Task A_swept_clean_leaf_has_the_hash_of_its_remaining_rows()
     {
         await PutAsync("a", (RowKey(1), Tombstone(5, Old)), (RowKey(2), Tombstone(5, Cut)), (RowKey(3), Value(1, "x")));
         await PutAsync("a", (RowKey(4), Tombstone(5, Old)), (RowKey(4), Value(6, "x", column: 2)));
-        await HashAsync(form);
+        await HashAsync();
 
         Assert.True(await SweepLeavesAsync());
-        var leaf = AssertHashIsTrue(form, isClean: true);
+        var leaf = AssertHashIsTrue(isClean: true);
         Assert.Equal((3, 1), (leaf.Count, leaf.Tombstones));
 
         // The leaf records that nothing purgeable at the horizon is left.
@@ -285,37 +282,37 @@ public sealed class SweeperTests : IAsyncLifetime, IStorageWriter
     public async Task A_leaf_written_to_during_a_sweep_becomes_dirty()
     {
         await PutAsync("a", (RowKey(1), Tombstone(5, Old)), (RowKey(3), Value(1, "x")));
-        await HashAsync(DigestForm.Meaning);
+        await HashAsync();
         _beforeSweep = () => Assert.True(_writer.TryEnqueue(new Merge([.. Prefix("a"), .. RowKey(3)], Value(9, "new"))));
 
         Assert.True(await SweepLeavesAsync());
-        AssertHashIsTrue(DigestForm.Meaning, isClean: false);
+        AssertHashIsTrue(isClean: false);
     }
 
     [Fact]
     public async Task A_leaf_emptied_by_a_sweep_becomes_dirty_so_it_can_be_merged()
     {
         await PutAsync("a", (RowKey(1), Tombstone(5, Old)));
-        await HashAsync(DigestForm.Meaning);
+        await HashAsync();
         Assert.True(await SweepLeavesAsync());
-        AssertHashIsTrue(DigestForm.Meaning, isClean: false);
+        AssertHashIsTrue(isClean: false);
     }
 
     [Fact]
     public async Task A_partition_tombstone_not_yet_swept_keeps_its_leaf_purgeable()
     {
         await PutAsync("a", (EntryKey.Header.ToArray(), Deletion(5, Old)), (RowKey(1), Value(4, "gone")), (RowKey(3), Value(9, "x")));
-        await HashAsync(DigestForm.Meaning);
+        await HashAsync();
         var isFirst = true;
         _beforeSweep = () =>
         {
             // Checks the leaf between the step that removes the rows and the step that removes the partition tombstone.
-            Assert.True(isFirst || AssertHashIsTrue(DigestForm.Meaning, isClean: true).OldestPurgeable < Cut.Milliseconds);
+            Assert.True(isFirst || AssertHashIsTrue(isClean: true).OldestPurgeable < Cut.Milliseconds);
             isFirst = false;
         };
         Assert.True(await SweepLeavesAsync());
         Assert.Equal([RowKey(3)], Keys("a"));
-        AssertHashIsTrue(DigestForm.Meaning, isClean: true);
+        AssertHashIsTrue(isClean: true);
     }
 
     [Fact]
@@ -360,25 +357,25 @@ public sealed class SweeperTests : IAsyncLifetime, IStorageWriter
     }
 
     /// <summary>Makes the table's leaves clean.</summary>
-    private async Task HashAsync(DigestForm form)
+    private async Task HashAsync()
     {
         var table = KeyRange.Of(Table);
         foreach (var view in _leaves.Survey.Unswept(table.Lower, table.Upper, long.MaxValue, int.MaxValue))
         {
-            var rewrite = new LeafRewrite(_leaves, view, Read(form, view));
+            var rewrite = new LeafRewrite(_leaves, view, Read(view));
             Assert.True(_writer.TryEnqueue(rewrite));
             Assert.Equal(WriteResult.Durable, await rewrite.Done);
         }
     }
 
-    private LeafReading Read(DigestForm form, in LeafView view) => LeafReading.Of(form, _replica.Engine, view.Start, view.End, Now, long.MaxValue);
+    private LeafReading Read(in LeafView view) => LeafReading.Of(_replica.Engine, view.Start, view.End, Now, long.MaxValue);
 
     private Task<bool> SweepLeavesAsync() =>
         new LeafSweep(_sweeper, _leaves, new MerkleCounters()).SweepAsync(_sweeper.RuleOf(Table, Group), KeyRange.Of(Table), CancellationToken.None);
 
     /// <summary>Checks the state and hash of the table's only leaf, in memory and on disk.</summary>
     /// <returns>The leaf on disk.</returns>
-    private LeafView AssertHashIsTrue(DigestForm form, bool isClean)
+    private LeafView AssertHashIsTrue(bool isClean)
     {
         var loaded = new MerkleLeaves(_replica.Engine, _replica.Time, new MerkleLeavesOptions(), NullLogger<MerkleLeaves>.Instance);
         loaded.Load();
@@ -389,7 +386,7 @@ public sealed class SweeperTests : IAsyncLifetime, IStorageWriter
             Assert.Equal((1, isClean), (leaves.Survey.Describe(Table.Value).Leaves, view.IsClean));
             if (isClean)
             {
-                var content = Assert.Single(Read(form, view).Contents).Sum;
+                var content = Assert.Single(Read(view).Contents).Sum;
                 Assert.Equal((content.Hash, content.Count), (view.Hash, view.Count));
             }
         }

@@ -1,5 +1,4 @@
 using Coterie.Model.Deletes;
-using Coterie.Model.Rows;
 using Coterie.Replica.Deletes;
 using Coterie.Replica.Merkle;
 using Coterie.Storage;
@@ -288,7 +287,7 @@ public sealed class LeafTrackingTests
     private static Task CleanAsync(TreeFixture replica) => replica.KeepUntilAsync(() => Described(replica).Dirty == 0);
 
     private static LeafReading Scan(TreeFixture replica) =>
-        LeafReading.Of(DigestForm.Meaning, replica.Engine, Whole.Lower, Whole.Upper, default, long.MaxValue);
+        LeafReading.Of(replica.Engine, Whole.Lower, Whole.Upper, default, long.MaxValue);
 
     private static void AssertHashIsTrue(TreeFixture replica)
     {

@@ -1,6 +1,4 @@
 using Coterie.Cluster.Transport;
-using Coterie.Model.Formats;
-using Coterie.Model.Rows;
 using Coterie.Model.Time;
 using Coterie.Storage;
 using Coterie.Storage.Merkle;
@@ -32,28 +30,26 @@ public sealed class MerkleTreeBuilderTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Raising_the_format_level_rehashes_leaves_by_meaning_and_resumes_after_a_restart()
+    public async Task Leaves_of_format_level_0_are_hashed_again_after_a_start()
     {
-        await using var replica = new TreeFixture { Level = FormatLevel.Zero };
-        replica.Write(Enumerable.Range(0, 50_000));
-        await replica.KeepUntilAsync(() => replica.Leaves.Survey.Describe(Table.Value).Dirty == 0);
-        var leaves = OfOtherForm(replica);
-        Assert.True(leaves > 100);
-
-        replica.Level = FormatLevel.Newest;
-        await replica.KeepUntilAsync(() => OfOtherForm(replica) < leaves);
-        await using var again = new TreeFixture(replica.Disk);
-        Assert.InRange(OfOtherForm(again), 1, leaves - 1);
-        await again.KeepUntilAsync(() => OfOtherForm(again) == 0);
-
-        _replica.Write(Enumerable.Range(0, 50_000));
+        _replica.Write(Enumerable.Range(0, 5_000));
         await _replica.KeepUntilAsync(() => Described.Dirty == 0);
-        var reads = again.Counters.RowsRead;
-        Assert.Equal(_replica.Hash(), again.Hash());
-        Assert.Equal(reads, again.Counters.RowsRead);
-    }
+        var (hash, leaves) = (_replica.Hash(), Described.Leaves);
+        var old = new StorageBatch();
+        foreach (var leaf in _replica.Leaves.Survey.HashedFrom(Key(0)[..4], long.MaxValue))
+        {
+            old.Put(StorageArea.Trees, leaf.Start, [1, .. Enumerable.Repeat<byte>(7, 32)]);
+        }
 
-    private static int OfOtherForm(TreeFixture replica) => replica.Leaves.Survey.OfOtherForm(DigestForm.Meaning, Key(0)[..4], long.MaxValue).Count;
+        await _replica.Engine.CommitAsync(old);
+
+        await using var again = new TreeFixture(_replica.Disk);
+        Assert.Equal((leaves, 0L), (again.Leaves.Survey.Describe(Table.Value).Dirty, again.Leaves.DamagedRecords));
+        await again.KeepUntilAsync(() => again.Leaves.Survey.Describe(Table.Value).Dirty == 0);
+        var reads = again.Counters.RowsRead.Value;
+        Assert.Equal(hash, again.Hash());
+        Assert.Equal(reads, again.Counters.RowsRead.Value);
+    }
 
     [Fact]
     public async Task Leaves_of_a_leader_based_table_are_not_read_for_their_hash()

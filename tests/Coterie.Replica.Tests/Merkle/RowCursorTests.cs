@@ -40,7 +40,7 @@ public sealed class RowCursorTests
     private static LeafReading Read(IEnumerable<(byte[] Key, byte[] Value)> records, RowKeyOf rowKeyOf)
     {
         using var rows = new RowCursor(new Records([.. records]), rowKeyOf);
-        return LeafReading.Of(DigestForm.Meaning, rows, [], new CreationTime(1), long.MaxValue);
+        return LeafReading.Of(rows, [], new CreationTime(1), long.MaxValue);
     }
 
     private static void AssertRows((byte[] Key, byte[] Row)[] expected, params (byte[] Key, byte[] Value)[] records)

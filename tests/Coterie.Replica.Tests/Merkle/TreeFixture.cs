@@ -63,7 +63,7 @@ internal sealed class TreeFixture : IMetadataView, IAsyncDisposable
         remove { }
     }
 
-    public static TreeRequestHead Head { get; } = new(Table, Cut: 0, Salt: 42, WithRecent: false, DigestForm.Meaning);
+    public static TreeRequestHead Head { get; } = new(Table, Cut: 0, Salt: 42, WithRecent: false);
 
     public static KeyRange Whole { get; } = KeyRange.OfTokens(Table, Token.Minimum, new Token(long.MaxValue));
 
@@ -77,18 +77,6 @@ internal sealed class TreeFixture : IMetadataView, IAsyncDisposable
             Current = WithTable(Table);
         }
     }
-
-    /// <summary>The cluster's format level. At every level, requests use digests of the rows' meaning, not of their encoding.</summary>
-    public FormatLevel Level
-    {
-        get;
-        set
-        {
-            field = value;
-            Current = Current with { FormatLevel = value };
-        }
-    }
-    = FormatLevel.Newest;
 
     public MemoryDisk Disk { get; }
 
@@ -254,7 +242,7 @@ internal sealed class TreeFixture : IMetadataView, IAsyncDisposable
         var table = new TableSchema("ks", "t", Guid.Empty, storageId, columns, TableOptions.Default);
         return ClusterMetadata.Empty with
         {
-            FormatLevel = Level,
+            FormatLevel = FormatLevel.Newest,
             Keyspaces = ClusterMetadata.Empty.Keyspaces.Add("ks", keyspace with { Tables = keyspace.Tables.Add("t", table) }),
         };
     }

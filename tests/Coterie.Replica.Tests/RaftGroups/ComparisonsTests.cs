@@ -31,7 +31,7 @@ public sealed class ComparisonsTests
         var request = _leader.CompareAndSet(TestMember.HashOf(5), Mutation("a", 1));
         _group.Settle();
         Assert.Equal(LeaderVerdict.Unequal, _leader.AnswerTo(request));
-        Assert.Equal([0], _leader.ReplyTo(request)!.Value.Rows.ToArray());
+        Assert.Equal(TestMember.ResponseOf(0), _leader.ReplyTo(request)!.Value.Rows.ToArray());
         Assert.Equal(0, _leader.Rows);
     }
 

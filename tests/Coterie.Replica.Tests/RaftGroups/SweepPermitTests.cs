@@ -34,6 +34,9 @@ public sealed class SweepPermitTests
     public void The_permit_does_not_pass_an_unapplied_entry()
     {
         _group.Elect();
+
+        // A leader's first tick appends a timestamp entry, which must not be counted below.
+        _group.Tick(1);
         Alone.Write(First);
         _group.Settle();
         var before = Alone.Member.State.SweepPermits.TryGetPermit();

@@ -113,22 +113,30 @@ internal sealed class TestMember : IMetadataView, IStorageWriter, IReplyChannel,
             Limit = 1,
         };
         var body = new ArrayBufferWriter<byte>();
-        Model.Messages.CompareAndSet.Write(body, read, expected, DigestForm.Encoding, mutation);
+        Model.Messages.CompareAndSet.Write(body, read, expected, mutation);
         Member.CompareAndSet(Model.Messages.CompareAndSet.Read(body.WrittenSpan), once, long.MaxValue, new ReplyTo(this, ++_requests));
         return _requests;
     }
 
-    /// <summary>Counts a local read and returns a fake result that holds the number of keys.</summary>
+    /// <summary>Counts a local read and returns a result whose digest depends only on the number of keys.</summary>
     public byte[] ReadOwn()
     {
         Reads++;
-        return [.. new byte[ReadReply.HorizonBytes], (byte)Rows];
+        return [.. new byte[ReadReply.HorizonBytes], .. ResponseOf(Rows)];
     }
 
     public int Reads { get; private set; }
 
     /// <summary>The digest that a compare-and-set expects for this number of keys.</summary>
-    public static UInt128 HashOf(int rows) => ReadDigest.HashOf([(byte)rows], DigestForm.Encoding);
+    public static UInt128 HashOf(int rows) => ReadDigest.HashOf(ResponseOf(rows));
+
+    /// <summary>A read response without rows, whose hash of omitted rows is the number of keys.</summary>
+    public static byte[] ResponseOf(int rows)
+    {
+        var response = new ArrayBufferWriter<byte>();
+        new ReadResponseWriter(response).Finish(leftOut: (UInt128)rows);
+        return response.WrittenSpan.ToArray();
+    }
 
     public LeaderReply? ReplyTo(ulong request) => _replies.TryGetValue(request, out var reply) ? reply : null;
 

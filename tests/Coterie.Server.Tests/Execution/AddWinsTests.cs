@@ -1,7 +1,6 @@
 using System.Buffers.Binary;
 using Coterie.Cql.Plans;
 using Coterie.Model.Consistency;
-using Coterie.Model.Formats;
 using Coterie.Protocol;
 using Coterie.Server.Tests.Fixtures;
 using static Coterie.Server.Tests.Fixtures.TestClient;
@@ -85,17 +84,6 @@ public sealed class AddWinsTests : IAsyncLifetime
         Assert.Contains("needs a leaderless keyspace", leaderBased.Error().Message, StringComparison.Ordinal);
         Assert.Contains("not frozen", notFrozen.Error().Message, StringComparison.Ordinal);
         await _client.RunAsync("ALTER TABLE k.cart ADD g frozen<gift>");
-    }
-
-    [Fact]
-    public async Task The_option_is_refused_below_its_format_level()
-    {
-        await using var cluster = await TestCluster.StartAsync(
-            configure: static options => options with { Formats = options.Formats with { Program = new FormatLevel(8) } });
-        await using var client = await cluster.ConnectAsync();
-        await client.RunAsync(Schema.Keyspace, "CREATE TABLE k.x (p uuid PRIMARY KEY) WITH conflicts = 'last_write_wins'");
-
-        Assert.Contains("needs format level 9", (await client.QueryAsync(Cart)).Error().Message, StringComparison.Ordinal);
     }
 
     [Theory]

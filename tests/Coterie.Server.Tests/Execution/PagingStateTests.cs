@@ -1,5 +1,4 @@
 using Coterie.Model.Consistency;
-using Coterie.Model.Formats;
 using Coterie.Model.Ids;
 using Coterie.Protocol;
 using Coterie.Server.Cql.Execution;
@@ -20,19 +19,18 @@ public sealed class PagingStateTests
     public void A_paging_state_of_another_table_is_refused()
     {
         var position = new PagePosition(3, 5, null);
-        var state = _paging.Write(position, Statement, new(), Table, FormatLevel.Newest);
+        var state = _paging.Write(position, Statement, new(), Table);
         Assert.Equal(position, _paging.Read(state, Statement, new(), Table));
         Assert.Equal(ErrorCode.Invalid, Assert.Throws<ClientErrorException>(() => _paging.Read(state, Statement, new(), Guid.Empty)).Code);
     }
 
     [Theory]
-    [InlineData(0, 2)]
-    [InlineData(7, 3)]
-    public void Below_format_level_9_the_state_has_the_old_format_and_is_valid_for_one_statement(int taken, int version)
+    [InlineData(0, "020000000300000005000000000000000000000000000000EFF5DA0B02E1D10997E47D7473E86355")]
+    [InlineData(7, "0300000003000000050000000000000000000000000000000000000759F5365F235987A2004C82DCFFF4EE15")]
+    public void A_state_from_below_format_level_9_is_valid_for_one_statement(int taken, string hex)
     {
         var position = new PagePosition(3, 5, null) { Taken = taken };
-        var state = _paging.Write(position, Statement, new(), Table, new FormatLevel(8));
-        Assert.Equal(version, state[0]);
+        var state = Convert.FromHexString(hex);
         Assert.Equal(position, _paging.Read(state, Statement, new(), Table));
         Assert.Throws<ClientErrorException>(() => _paging.Read(state, PreparedId.Of("k", "another"), new(), Table));
     }

@@ -1,5 +1,4 @@
 using System.Net;
-using Coterie.Model.Formats;
 using Coterie.Protocol;
 using Coterie.Server.Cql.Prepared;
 using Coterie.Server.Tests.Fixtures;
@@ -11,13 +10,12 @@ public sealed class PreparedIdTests
     private const string Qualified = "SELECT id FROM k.t";
 
     [Theory]
-    [InlineData(Qualified, 9, false)]
-    [InlineData(Qualified, 8, true)]
-    [InlineData("SELECT id FROM t", 9, true)]
-    [InlineData("BEGIN BATCH DELETE FROM k.t WHERE id = 1; DELETE FROM t WHERE id = 2; APPLY BATCH", 9, true)]
-    public async Task The_id_includes_the_session_s_keyspace_only_if_the_statement_or_older_nodes_need_it(string text, ushort level, bool includesKeyspace)
+    [InlineData(Qualified, false)]
+    [InlineData("SELECT id FROM t", true)]
+    [InlineData("BEGIN BATCH DELETE FROM k.t WHERE id = 1; DELETE FROM t WHERE id = 2; APPLY BATCH", true)]
+    public async Task The_id_includes_the_session_s_keyspace_only_if_the_statement_needs_it(string text, bool includesKeyspace)
     {
-        await using var cluster = await TestCluster.StartAsync(configure: options => options with { Formats = options.Formats with { Program = new FormatLevel(level) } });
+        await using var cluster = await TestCluster.StartAsync();
         await using var client = await cluster.ConnectAsync();
         await client.RunAsync(Schema.Keyspace, Schema.Table, "USE k");
 
@@ -48,7 +46,7 @@ public sealed class PreparedIdTests
         choice.Missed(first, IdOf("k", Qualified));
         choice.Missed(second, IdOf(null, Qualified));
 
-        Assert.Equal((old, current), (choice.Choose(first, old, current, FormatLevel.Newest), choice.Choose(second, old, current, FormatLevel.Newest)));
+        Assert.Equal((old, current), (choice.Choose(first, old, current), choice.Choose(second, old, current)));
     }
 
     private static byte[] IdOf(string? keyspace, string text)

@@ -23,7 +23,7 @@ public sealed class RestoreFenceTests
             "CREATE TABLE g.plain (k text PRIMARY KEY)");
         var (node, token) = (cluster.Nodes[0], Partitioner.TokenOf("a"u8));
         var plain = node.Metadata.Table("g", "plain")!;
-        var marked = new RestoreMark("one", null).On(plain.Options, node.Metadata.FormatLevel);
+        var marked = new RestoreMark("one", null).On(plain.Options);
         var create = new CreateTable(new("g", "t", Guid.NewGuid(), default, plain.Columns, marked), IfNotExists: false);
         await node.MetadataChanger!.ChangeAsync(create, TestContext.Current.CancellationToken);
         var (table, row, mutation) = (node.Metadata.Table("g", "t")!, new ArrayBufferWriter<byte>(), new ArrayBufferWriter<byte>());

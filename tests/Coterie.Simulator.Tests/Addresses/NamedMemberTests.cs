@@ -1,5 +1,6 @@
 using System.Net;
 using Coterie.Cluster.Transport;
+using Coterie.Model.Formats;
 using Coterie.Model.Metadata;
 using Coterie.Simulator.Client;
 using Coterie.Simulator.Cluster;
@@ -188,20 +189,14 @@ public sealed class NamedMemberTests
         });
 
     [Fact]
-    public void Members_of_the_previous_format_level_get_their_names_when_the_level_rises() => Run(
+    public void Members_of_a_format_level_without_names_get_their_names_when_the_level_rises() => Run(
         Named with { Program = MemberName.Since.LeastWritten },
         static script =>
         {
             var cluster = script.Cluster;
             Assert.All(cluster.Newest.Nodes.Values, static node => Assert.Null(node.Name));
-            cluster.Nodes.ToList().ForEach(static node => node.Program = MemberName.Since);
+            cluster.Nodes.ToList().ForEach(static node => node.Program = FormatLevel.Newest);
             script.RestartAll();
-
-            var first = cluster.Nodes[0];
-            cluster.Simulation.Run(
-                first.Machine.Process!,
-                () => first.Node!.MetadataChanger!.ChangeAsync(new RaiseFormatLevel(MemberName.Since), CancellationToken.None),
-                Script.Limit);
             script.Await(() => cluster.Nodes.All(node => cluster.Newest.MemberWith(node.Name) == node.Node!.Id));
         });
 

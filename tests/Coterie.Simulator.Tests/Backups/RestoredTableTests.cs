@@ -1,9 +1,9 @@
 using Coterie.Host.Backups;
+using Coterie.Model.Formats;
 using Coterie.Model.Metadata;
 using Coterie.Model.Metadata.Access;
 using Coterie.Simulator.Backups;
 using Coterie.Simulator.Client;
-using Coterie.Simulator.Cluster;
 using Coterie.Simulator.Tests.Runs;
 using Coterie.Simulator.Workloads;
 using static Coterie.Simulator.Tests.Backups.BackupScripts;
@@ -14,12 +14,6 @@ namespace Coterie.Simulator.Tests.Backups;
 public sealed class RestoredTableTests
 {
     private const string Marked = "WITH comment = 'being restored from the backup one'";
-
-    private static readonly SimulatedClusterOptions Level10 = new()
-    {
-        Program = new(10),
-        Configure = static options => options with { Formats = options.Formats with { RaiseAfter = TimeSpan.FromSeconds(1) } },
-    };
 
     private static readonly RestoreRequest FromOne = new($"{SimulatedBucket.Address}/one", []);
 
@@ -101,29 +95,24 @@ public sealed class RestoredTableTests
         Assert.Equal(["two"], script.CompleteBackups());
     });
 
-    /// <summary>
-    /// Format level 10 keeps the restore marker in the table's comment. The test sets it again after a finished restore, so the
-    /// resumed restore writes all rows a second time.
-    /// </summary>
+    /// <summary>At format level 10, a restore gave its table a derived id, and kept the marker in the comment.</summary>
     [Fact]
     public void A_table_that_was_marked_below_level_11_stays_writable_and_is_resumed() =>
-        Run(Level10, static (script, _) =>
+        Run(new() { Program = new(10) }, static (script, _) =>
     {
         script.Must(
             $"CREATE KEYSPACE g WITH replication = {Replication.Three} AND consistency = 'global'",
             "CREATE TABLE g.t (k bigint PRIMARY KEY, l list<int>)",
             "INSERT INTO g.t (k, l) VALUES (1, [3, 1, 2])");
         script.MustBackUp("one");
-        script.Must("DROP TABLE g.t");
-        var request = FromOne with { Tables = ["g"] };
-        Assert.Null(script.Cluster.Nodes[0].Restore(request).Failure);
-        script.Must($"ALTER TABLE g.t {Marked}");
-        script.Cluster.Nodes.ToList().ForEach(static node => node.Program = RestoreMark.TypedSince);
+        var source = script.Cluster.Newest.Table("g", "t")!;
+        var id = RestoreMark.IdOf(Guid.Empty, $"one {source.Id} {source.StorageId.Value} g.t");
+        script.Must("DROP TABLE g.t", $"CREATE TABLE g.t (k bigint PRIMARY KEY, l list<int>) {Marked} AND id = {id}");
+        script.Cluster.Nodes.ToList().ForEach(static node => node.Program = FormatLevel.Newest);
         script.RestartAll();
-        script.Await(() => script.Cluster.Nodes.All(static node => node.Node!.Metadata.FormatLevel == RestoreMark.TypedSince));
 
         script.Must("INSERT INTO g.t (k) VALUES (2)");
-        Assert.Null(script.Cluster.Nodes[0].Restore(request).Failure);
+        Assert.Null(script.Cluster.Nodes[0].Restore(FromOne with { Tables = ["g"] }).Failure);
 
         Assert.Null(RestoreMark.Of(script.Cluster.Newest.Table("g", "t")!));
         Assert.Equal([1], script.Longs("SELECT k FROM g.t WHERE k = 1 AND l CONTAINS 3 ALLOW FILTERING"));

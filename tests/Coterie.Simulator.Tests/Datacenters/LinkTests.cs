@@ -1,4 +1,3 @@
-using Coterie.Model.Formats;
 using Coterie.Simulator.Cluster;
 using Coterie.Simulator.Mistakes;
 using Coterie.Simulator.Tests.Runs;
@@ -18,14 +17,12 @@ public sealed class LinkTests
 
     [Theory]
     [Quick]
-    [InlineData(11, true, 0.5, 0.75)]
-    [InlineData(11, false, 1.0, 1.3)]
-    [InlineData(10, true, 3.0, 3.6)]
-    public void A_local_write_crosses_once_and_compressed(ushort level, bool compresses, double least, double most)
+    [InlineData(true, 0.5, 0.75)]
+    [InlineData(false, 1.0, 1.3)]
+    public void A_local_write_crosses_once_and_compressed(bool compresses, double least, double most)
     {
         var options = WithoutRepair with
         {
-            Program = new FormatLevel(level),
             Configure = node => WithoutRepair.Configure(node) with
             {
                 Transport = node.Transport with { CompressesBetweenDatacenters = compresses },

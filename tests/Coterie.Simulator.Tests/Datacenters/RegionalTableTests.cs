@@ -1,5 +1,4 @@
 using Coterie.Dynamo.Tables;
-using Coterie.Model.Formats;
 using Coterie.Simulator.Client;
 using Coterie.Simulator.Cluster;
 using Coterie.Simulator.Mistakes;
@@ -124,10 +123,6 @@ public sealed class RegionalTableTests
         ];
         Assert.All(refusals, static refusal => Assert.Matches("^400 .*regional table", refusal.ToString()));
     });
-
-    [Fact]
-    public void The_kind_needs_format_level_11() => Script.Run(new() { Program = new FormatLevel(10) }, static script =>
-        Assert.Contains("format level 11", script.AskDynamo("CreateTable", CreateTable(TableMode.Regional, hasIndexes: false)).ToString()));
 
     private static void Run(SimulatedClusterOptions options, Action<Script> steps) => Script.Run(options, script =>
     {

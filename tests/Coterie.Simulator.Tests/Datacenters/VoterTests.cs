@@ -1,4 +1,3 @@
-using Coterie.Model.Formats;
 using Coterie.Raft;
 using Coterie.Simulator.Client;
 using Coterie.Simulator.Cluster;
@@ -11,17 +10,15 @@ public sealed class VoterTests
 {
     private const string NewTable = "CREATE TABLE s.later (k int PRIMARY KEY)";
 
-    [Theory]
+    [Fact]
     [Quick]
-    [InlineData(11, CqlOutcome.Ok)]
-    [InlineData(10, CqlOutcome.Unavailable)]
-    public void The_schema_can_change_without_the_data_centre_that_had_most_initial_voters(ushort level, CqlOutcome expected) =>
-        Script.Run(SimulatedClusterOptions.Regions(3, 2, 1) with { Program = new FormatLevel(level) }, script =>
+    public void The_schema_can_change_without_the_data_centre_that_had_most_initial_voters() =>
+        Script.Run(SimulatedClusterOptions.Regions(3, 2, 1), script =>
         {
             script.CreateTable();
             script.Wait(10);
             script.CutOff("dc1");
-            Assert.Equal(expected, script.AskOnce(NewTable, node: 3).Outcome);
+            Assert.Equal(CqlOutcome.Ok, script.AskOnce(NewTable, node: 3).Outcome);
         });
 
     [Fact]

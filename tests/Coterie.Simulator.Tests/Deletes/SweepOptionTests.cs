@@ -1,4 +1,3 @@
-using Coterie.Model.Formats;
 using Coterie.Model.Schema;
 using Coterie.Simulator.Client;
 using Coterie.Simulator.Tests.Runs;
@@ -29,15 +28,6 @@ public sealed class SweepOptionTests
         Assert.Equal(ExpirySweep.Unset, After(script, "CREATE", "d", $"{Expiring} AND conflicts = 'add_wins'"));
         AssertRefused(script, $"ALTER TABLE s.d WITH {Early}", "may be retried");
         AssertRefused(script, $"CREATE TABLE s.e (k int PRIMARY KEY, n counter) WITH {Early}", "never expire");
-    });
-
-    [Fact]
-    public void Below_its_format_level_the_option_is_never_set() => Script.Run(new() { Program = new FormatLevel(9) }, script =>
-    {
-        script.Must($"CREATE KEYSPACE s WITH replication = {Replication.Three}");
-        Assert.Equal(ExpirySweep.Unset, After(script, "CREATE", "a", Expiring));
-        AssertRefused(script, $"ALTER TABLE s.a WITH {Early}", "needs format level 10");
-        AssertRefused(script, $"CREATE TABLE s.b {Expiring} AND {Early}", "needs format level 10");
     });
 
     [Theory]
@@ -76,13 +66,6 @@ public sealed class SweepOptionTests
         AssertRefused(script, $"CREATE TABLE s.b {Expiring} AND max_ttl = 0", "max_ttl");
         AssertRefused(script, $"CREATE TABLE s.b {Expiring} AND max_ttl = 60 AND conflicts = 'add_wins'", "could outlive its deletion");
         AssertRefused(script, "CREATE TABLE s.b (k int PRIMARY KEY, n counter) WITH max_ttl = 60", "Cannot set max_ttl");
-    });
-
-    [Fact]
-    public void Below_its_format_level_max_ttl_is_refused() => Script.Run(new() { Program = new FormatLevel(10) }, script =>
-    {
-        script.Must($"CREATE KEYSPACE s WITH replication = {Replication.Three}");
-        AssertRefused(script, $"CREATE TABLE s.a {Expiring} AND max_ttl = 60", "needs format level 11");
     });
 
     private static ExpirySweep After(Script script, string verb, string table, string rest)

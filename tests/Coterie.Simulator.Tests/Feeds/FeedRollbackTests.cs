@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
 using Coterie.Dynamo.Tables;
-using Coterie.Model.Feeds;
+using Coterie.Model.Formats;
 using Coterie.Simulator.Client;
 using Coterie.Simulator.Cluster;
 using Coterie.Simulator.Tests.Items;
@@ -14,12 +14,6 @@ namespace Coterie.Simulator.Tests.Feeds;
 public sealed class FeedRollbackTests
 {
     private const string Newest = "SELECT newest FROM k.t_feed_shards";
-
-    private static readonly SimulatedClusterOptions AtLevel10 = new()
-    {
-        Program = new(10),
-        Configure = static options => options with { Formats = options.Formats with { RaiseAfter = TimeSpan.FromSeconds(1) } },
-    };
 
     /// <summary>
     /// The cluster is rolled back to the snapshot twice. The second rollback must also invalidate the cursors from after the first.
@@ -67,26 +61,17 @@ public sealed class FeedRollbackTests
         Assert.DoesNotContain(nodes, static node => node.SnapshotMark is not null);
     });
 
+    /// <summary>The nodes raise the snapshot's level to 11, at which a rollback is not recorded but still gives the break.</summary>
     [Fact]
-    public void Below_level_11_the_break_follows_when_the_level_rises() => Script.Run(AtLevel10, static script =>
+    public void A_snapshot_of_format_level_10_gets_its_break_too() => Script.Run(new() { Program = new(10) }, static script =>
     {
         var snapshot = Prepare(script, "eventual");
+        script.Cluster.Nodes.ToList().ForEach(static node => node.Program = FormatLevel.Newest);
+        script.RestartAll();
         var cursor = Write(script, 10, 11);
         RollBack(script.Cluster, snapshot, script.Cluster.Nodes);
         Write(script, 20, 21, 22);
-        script.Cluster.Nodes.ToList().ForEach(static node => node.Program = BreakFeeds.Since);
-        script.RestartAll();
-        script.Await(() => !script.Cluster.Nodes.Any(static node => node.SnapshotMark is not null));
         AssertRefused(script, cursor);
-    });
-
-    [Fact]
-    public void Below_level_11_a_start_on_a_snapshot_warns_that_feeds_have_no_break() => Script.Run(AtLevel10, static script =>
-    {
-        RollBack(script.Cluster, Prepare(script, "eventual"), script.Cluster.Nodes);
-        script.Wait(3);
-        var lines = script.Cluster.Log.Tail(1000).Split('\n');
-        Assert.Equal(3, lines.Count(static line => line.Contains("its feeds get no break", StringComparison.Ordinal)));
     });
 
     [Fact]

@@ -8,13 +8,13 @@ namespace Coterie.Simulator.Tests.Formats;
 /// <summary>One node restarts with a version too new for the cluster's format level. It must not serve or harm the others.</summary>
 internal sealed record SkippedLevelRun : ClusterRun
 {
-    public SkippedLevelRun() => Cluster = new() { Program = new FormatLevel(1) };
+    public SkippedLevelRun() => Cluster = new() { Program = FormatLevel.Newest.LeastWritten.LeastWritten };
 
     protected override void Run(SimulatedCluster cluster, FaultPlan faults, RunReport report)
     {
         var late = cluster.Nodes[0];
         late.Crash(silent: false);
-        late.Program = new FormatLevel(3);
+        late.Program = FormatLevel.Newest;
         late.Start();
         cluster.Simulation.RunFor(TimeSpan.FromSeconds(30));
         report.Succeeded++;

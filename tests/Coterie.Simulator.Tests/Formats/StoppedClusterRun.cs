@@ -8,9 +8,6 @@ namespace Coterie.Simulator.Tests.Formats;
 /// <summary>The cluster restarts with a version that cannot write its format level, so it must raise the level to serve.</summary>
 internal sealed record StoppedClusterRun : ClusterRun
 {
-    /// <summary>A version two format levels ahead. It can write only its own level and the previous one.</summary>
-    private static readonly FormatLevel Later = new(2);
-
     public StoppedClusterRun() => Cluster = new() { Program = FormatLevel.Zero };
 
     protected override void Run(SimulatedCluster cluster, FaultPlan faults, RunReport report)
@@ -18,7 +15,7 @@ internal sealed record StoppedClusterRun : ClusterRun
         foreach (var node in cluster.Nodes)
         {
             node.Crash(silent: false);
-            node.Program = Later;
+            node.Program = FormatLevel.Newest;
         }
 
         var first = cluster.Nodes[0];
@@ -37,7 +34,7 @@ internal sealed record StoppedClusterRun : ClusterRun
 
         cluster.AwaitServing(HealLimit);
         report.Succeeded++;
-        report.Wrong = cluster.Nodes.All(static node => node.Node!.Metadata.FormatLevel >= Later.LeastWritten)
+        report.Wrong = cluster.Nodes.All(static node => node.Node!.Metadata.FormatLevel >= FormatLevel.Newest.LeastWritten)
             ? null
             : "a node serves, and its cluster is at a level that it does not write";
     }

@@ -1,5 +1,4 @@
 using Coterie.Cluster.Transport;
-using Coterie.Model.Formats;
 using Coterie.Model.Keys;
 using Coterie.Model.Rows;
 using Coterie.Node;
@@ -165,13 +164,6 @@ public sealed class MemberComparisonTests
         Assert.Equal(2, parts.Count);
         Assert.All(parts, static part => Assert.True(part is { Failure: null, Figures: { RowsDifferent: 0, RowsRead: 14 } }, $"{part}"));
         Assert.All(parts, static part => Assert.True(part.Figures.RangesCompared > 1));
-    });
-
-    [Fact]
-    public void Members_are_not_compared_below_format_level_11() => Script.Run(new() { Program = new FormatLevel(10) }, static script =>
-    {
-        Fill(script);
-        Assert.Empty(Repair(script));
     });
 
     /// <summary>

@@ -1,6 +1,5 @@
 using System.Net;
 using Coterie.Cluster.Transport;
-using Coterie.Model.Formats;
 using Coterie.Raft;
 using Coterie.Simulator.Client;
 using Coterie.Simulator.Cluster;
@@ -50,28 +49,14 @@ public sealed class RestingGroupTests
             return running.Simulation;
         });
 
-    /// <summary>Without heartbeats, 0.1.0 members would elect a new leader, which would hand leadership back, endlessly.</summary>
-    [Fact]
-    public void Groups_do_not_quiesce_while_members_may_run_0_1_0() =>
-        Seeds.Run(1, static seed =>
-        {
-            var running = new Running(seed, FormatLevel.Zero);
-            running.Simulation.RunFor(TimeSpan.FromSeconds(60));
-            var before = running.RaftMessages;
-            running.Simulation.RunFor(TimeSpan.FromSeconds(1));
-            Assert.True(running.RaftMessages - before >= 10, "the leader is not heard of");
-            return running.Simulation;
-        });
-
     private sealed class Running
     {
         private readonly SimulatedProcess _client;
 
-        public Running(ulong seed, FormatLevel? program = null)
+        public Running(ulong seed)
         {
             Cluster = new SimulatedCluster(seed, new SimulatedClusterOptions
             {
-                Program = program ?? FormatLevel.Newest,
                 Tampering = _ => new FrameTampering((verb, header, body) =>
                 {
                     RaftMessages += verb == Verb.Raft ? 1 : 0;

@@ -13,40 +13,24 @@ public sealed class LeavingHolderTests
     private const int Keys = 30;
 
     private static readonly TimeSpan MaxWait = TimeSpan.FromMinutes(3);
-    private static readonly SimulatedClusterOptions AtLevel10 = new() { Nodes = 4, Program = new(10) };
     private static readonly string Batch = $"BEGIN BATCH {string.Join("; ", Enumerable.Range(0, Keys).Select(Update))}; APPLY BATCH";
 
-    /// <summary>Below format level 11, a node serves clients for some seconds after it has left, and may die with its hints.</summary>
     [Fact]
-    public void No_acknowledged_write_at_ANY_depends_on_a_node_that_has_left() => Script.Run(AtLevel10, static script =>
+    public void A_leaving_node_acknowledges_no_write_at_ANY_that_only_its_hints_would_hold() => Script.Run(new() { Nodes = 4 }, script =>
     {
-        var (down, departed) = (script.Cluster.Nodes[1], LetLastNodeLeave(script));
+        var (staying, down, leaving) = (script.Cluster.Nodes[0], script.Cluster.Nodes[1], script.Cluster.Nodes[^1]);
+        script.Must($"CREATE KEYSPACE s WITH replication = {new Replication(1)}", "CREATE TABLE s.kv (k int PRIMARY KEY, v text)");
+        Assert.True(script.Cluster.Leave(leaving));
         down.Crash(silent: false);
         script.Wait(1);
 
-        var acknowledged = Enumerable.Range(0, Keys).Count(key => Send(Update(key)) == CqlOutcome.Ok);
-        var batch = Send(Batch);
-        departed.Crash(silent: false);
-        down.Start();
-        script.Wait(20);
+        Assert.Equal(Keys, Acknowledged(staying));
+        Assert.InRange(Acknowledged(leaving), 1, Keys - 1);
+        Assert.Equal(CqlOutcome.Unavailable, Send(Batch, leaving));
 
-        Assert.InRange(acknowledged, 1, CountRows(script));
-        Assert.Equal(CqlOutcome.Unavailable, batch);
+        int Acknowledged(SimulatedNode node) => Enumerable.Range(0, Keys).Count(key => Send(Update(key), node) == CqlOutcome.Ok);
 
-        CqlOutcome Send(string statement) => script.AskOnce(statement, departed.Cql, RegisterWorkloadOptions.Any).Outcome;
-    });
-
-    [Fact]
-    public void A_batch_outlives_a_coordinator_that_has_left() => Script.Run(AtLevel10 with { HintWindow = TimeSpan.Zero }, script =>
-    {
-        var (full, departed) = (script.Cluster.Nodes[1], LetLastNodeLeave(script));
-        full.Disk.NoSpace = true;
-        Assert.NotEqual(CqlOutcome.Ok, script.AskOnce(Batch, departed.Cql).Outcome);
-        departed.Crash(silent: false);
-        full.Disk.NoSpace = false;
-        script.Wait(20);
-
-        Assert.Equal(Keys, CountRows(script));
+        CqlOutcome Send(string statement, SimulatedNode node) => script.AskOnce(statement, node.Cql, RegisterWorkloadOptions.Any).Outcome;
     });
 
     /// <summary>The only replica of some partitions is down and hints are off, so the batch log has the only copy of the writes.</summary>
@@ -84,17 +68,5 @@ public sealed class LeavingHolderTests
         }
     });
 
-    /// <summary>Creates the table, and returns the last node as soon as it is no member any more.</summary>
-    private static SimulatedNode LetLastNodeLeave(Script script)
-    {
-        var node = script.Cluster.Nodes[^1];
-        script.Must($"CREATE KEYSPACE s WITH replication = {new Replication(1)}", "CREATE TABLE s.kv (k int PRIMARY KEY, v text)");
-        Assert.True(script.Cluster.Leave(node));
-        script.Await(() => !node.LastMetadata.Nodes.ContainsKey(node.Node!.Id));
-        return node;
-    }
-
     private static string Update(int key) => $"UPDATE s.kv SET v = 'v' WHERE k = {key}";
-
-    private static long CountRows(Script script) => script.Longs("SELECT COUNT(*) FROM s.kv")[0];
 }

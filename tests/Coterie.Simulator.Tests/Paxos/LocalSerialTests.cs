@@ -1,6 +1,5 @@
 using Coterie.Cluster.Consensus.Partitions;
 using Coterie.Cluster.Transport;
-using Coterie.Model.Formats;
 using Coterie.Simulator.Client;
 using Coterie.Simulator.Cluster;
 using Coterie.Simulator.Mistakes;
@@ -37,18 +36,15 @@ public sealed class LocalSerialTests
         Assert.Equal([1], script.Longs("SELECT v FROM k.t WHERE p = 0 AND r = 2", One, Near3));
     });
 
-    /// <summary>At format level 10, the two serial levels share one state.</summary>
-    [Theory]
-    [InlineData(10, true)]
-    [InlineData(11, false)]
-    public void A_far_read_at_SERIAL_does_not_undo_a_decided_write(ushort level, bool isUndone) =>
-        Run(TwoDatacenters with { Program = new FormatLevel(level) }, script =>
+    [Fact]
+    public void A_far_read_at_SERIAL_does_not_undo_a_decided_write() =>
+        Run(TwoDatacenters, script =>
         {
             Assert.True(Replace(script, Far, row: 2));
             DecideOnFirstNodeOnly(script);
             Assert.Equal([1], script.Longs("SELECT v FROM k.t WHERE p = 0 AND r = 2", Serial, Far));
 
-            Assert.Equal(isUndone, Replace(script, Near2, row: 1));
+            Assert.False(Replace(script, Near2, row: 1));
         });
 
     [Theory]

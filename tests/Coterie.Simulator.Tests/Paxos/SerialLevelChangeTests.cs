@@ -1,8 +1,6 @@
 using System.Net;
-using Coterie.Cluster.Consensus.Partitions;
 using Coterie.Cluster.Transport;
 using Coterie.Model.Formats;
-using Coterie.Model.Metadata;
 using Coterie.Simulator.Client;
 using Coterie.Simulator.Kernel;
 using Coterie.Simulator.Mistakes;
@@ -30,11 +28,8 @@ public sealed class SerialLevelChangeTests
             var cluster = script.Cluster;
             Create(script, new Replication(1, Datacenters: 3));
             Assert.All([0, 1, 2], node => Assert.True(Replace(script, node, LocalSerial, partition: 0, row: 10 + node)));
-            Assert.All(cluster.Nodes, static node => node.Program = PartitionOrders.SeparateSince);
+            Assert.All(cluster.Nodes, static node => node.Program = FormatLevel.Newest);
             script.RestartAll();
-            var (process, changer) = (cluster.Nodes[0].Machine.Process!, cluster.Nodes[0].Node!.MetadataChanger!);
-            var raise = new RaiseFormatLevel(PartitionOrders.SeparateSince);
-            cluster.Simulation.Run(process, () => changer.ChangeAsync(raise, CancellationToken.None), Script.Limit);
             script.Wait(30);
 
             Assert.Equal(0, CountAppliedTwice(script, Serial, partitions: 1, away: 2, crashing: 0, remaining: 1));

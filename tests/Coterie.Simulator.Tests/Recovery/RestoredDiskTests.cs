@@ -1,7 +1,5 @@
 using Coterie.Cluster.Transport;
 using Coterie.Model.Formats;
-using Coterie.Model.Metadata;
-using Coterie.Replica.Stores;
 using Coterie.Simulator.Client;
 using Coterie.Simulator.Cluster;
 using Coterie.Simulator.Mistakes;
@@ -422,12 +420,8 @@ public sealed class RestoredDiskTests
         {
             var (cluster, node) = (script.Cluster, script.Cluster.Nodes[2]);
             var copy = node.CopyDisk();
-            cluster.Nodes.ToList().ForEach(static one => one.Program = StorePosition.Since);
+            cluster.Nodes.ToList().ForEach(static one => one.Program = FormatLevel.Newest);
             script.RestartAll();
-            var (first, raise) = (cluster.Nodes[0], new RaiseFormatLevel(StorePosition.Since));
-            var changer = first.Node!.MetadataChanger!;
-            cluster.Simulation.Run(first.Machine.Process!, () => changer.ChangeAsync(raise, CancellationToken.None), Script.Limit);
-            script.Await(() => cluster.Nodes.All(static one => one.Node!.Metadata.FormatLevel == StorePosition.Since));
             script.Wait(2);
             GoBack(node, copy);
             ExpectRefilled(script, node);

@@ -43,7 +43,7 @@ public static class LeafChecker
         using var rows = store.Scan(StorageArea.Data, leaf.Start, end, reverse: false);
         while (rows.MoveNext())
         {
-            sum = sum.Plus(LeafSum.Of(leaf.Form, rows.Key, rows.Value, now: default));
+            sum = sum.Plus(LeafSum.Of(rows.Key, rows.Value, now: default));
         }
 
         return sum;

@@ -1,4 +1,3 @@
-using Coterie.Model.Rows;
 using Coterie.Storage.Merkle;
 
 namespace Coterie.Storage.Tests.Merkle;
@@ -11,16 +10,23 @@ public sealed class LeafFormatTests
     private static readonly byte[] Start = [0, 0, 0, 7, 1];
 
     [Theory]
-    [InlineData("01", DigestForm.Encoding, 0)]
-    [InlineData("02", DigestForm.Encoding, 2)]
-    [InlineData("03", DigestForm.Meaning, 0)]
-    [InlineData("04", DigestForm.Meaning, 2)]
-    public void A_clean_leaf_record_round_trips(string state, DigestForm form, long tombstones)
+    [InlineData("03", 0)]
+    [InlineData("04", 2)]
+    public void A_clean_leaf_record_round_trips(string state, long tombstones)
     {
         var tail = tombstones == 0 ? "" : "0000000000000002";
-        var leaf = Leaf.Decode(Start, Golden($"{state} {Counts} {tail}", Leaf.Clean(Start, form, 0xAB, 3, 900, tombstones)));
-        Assert.Equal(
-            (true, form, (UInt128)0xAB, 3L, 900L, tombstones), (leaf.IsClean, leaf.Form, leaf.Hash, leaf.Count, leaf.OldestPurgeable, leaf.Tombstones));
+        var leaf = Leaf.Decode(Start, Golden($"{state} {Counts} {tail}", Leaf.Clean(Start, 0xAB, 3, 900, tombstones)));
+        Assert.Equal((true, (UInt128)0xAB, 3L, 900L, tombstones), (leaf.IsClean, leaf.Hash, leaf.Count, leaf.OldestPurgeable, leaf.Tombstones));
+    }
+
+    /// <summary>Writes do not update such a record, so its time of the oldest purgeable data may be out of date too.</summary>
+    [Theory]
+    [InlineData("01", "")]
+    [InlineData("02", "0000000000000002")]
+    public void A_leaf_that_was_hashed_at_format_level_0_is_loaded_as_dirty(string state, string tail)
+    {
+        var leaf = Leaf.Decode(Start, Convert.FromHexString($"{state}{Counts}{tail}".Replace(" ", "", StringComparison.Ordinal)));
+        Assert.Equal((LeafState.Unknown, long.MinValue), (leaf.State, leaf.OldestPurgeable));
     }
 
     [Fact]

@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using Coterie.Model.Rows;
 using Coterie.Storage.Merkle;
 using CsCheck;
 
@@ -25,7 +24,7 @@ public sealed class LeafIndexTests
     [Fact]
     public void A_table_whose_first_record_is_lost_gets_a_dirty_first_leaf()
     {
-        var index = new LeafIndex(Table, [Leaf.Clean(Key(5), DigestForm.Encoding, 1, 2, 3)]);
+        var index = new LeafIndex(Table, [Leaf.Clean(Key(5), 1, 2, 3)]);
         Assert.Equal(2, index.Count);
         Assert.False(index.First.IsClean);
         Assert.Same(index.First, index.Find(Key(4)));

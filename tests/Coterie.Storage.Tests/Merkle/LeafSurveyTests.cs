@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using Coterie.Model.Rows;
 using Coterie.Model.Threading;
 using Coterie.Storage.Merkle;
 
@@ -35,7 +34,7 @@ public sealed class LeafSurveyTests
     {
         Fill(leaves);
         var unread = new List<LeafView>();
-        Assert.True(_survey.TrySummarize(DigestForm.Encoding, First, End, 0, out var sum, unread));
+        Assert.True(_survey.TrySummarize(First, End, 0, out var sum, unread));
         Assert.Empty(unread);
         Assert.Equal(((UInt128)leaves, 2L * leaves), (sum.Hash, sum.Count));
         Assert.Equal(new TableLeaves(leaves, 0, 2L * leaves), _survey.Describe(TreeStore.Table));
@@ -50,10 +49,10 @@ public sealed class LeafSurveyTests
     {
         Fill(2_000);
         var unread = new List<LeafView>();
-        Assert.True(_survey.TrySummarize(DigestForm.Encoding, [.. Start(10), 1], [.. Start(1_500), 1], 1_000, out var sum, unread));
+        Assert.True(_survey.TrySummarize([.. Start(10), 1], [.. Start(1_500), 1], 1_000, out var sum, unread));
         Assert.Equal(1_489, (int)sum.Hash);
         Assert.Equal([[.. Start(10), 1], Start(1_500)], unread.Select(static view => view.Start));
-        Assert.False(_survey.TrySummarize(DigestForm.Encoding, [.. Start(10), 1], [.. Start(1_500), 1], 1, out _, []));
+        Assert.False(_survey.TrySummarize([.. Start(10), 1], [.. Start(1_500), 1], 1, out _, []));
     }
 
     [Fact]
@@ -66,7 +65,7 @@ public sealed class LeafSurveyTests
             index.Replace(index.Find(Start(256)), []);
         };
         var unread = new List<LeafView>();
-        Assert.True(_survey.TrySummarize(DigestForm.Encoding, First, End, 1_000, out var sum, unread));
+        Assert.True(_survey.TrySummarize(First, End, 1_000, out var sum, unread));
         Assert.Equal(999, (int)sum.Hash);
         var view = Assert.Single(unread);
         Assert.Equal([Start(256), Start(257)], [view.Start, view.End]);
@@ -82,11 +81,11 @@ public sealed class LeafSurveyTests
             Cut(index, 5);
             Cut(index, 900);
         };
-        Assert.True(_survey.TrySummarize(DigestForm.Encoding, First, End, 1_000, out var sum, []));
+        Assert.True(_survey.TrySummarize(First, End, 1_000, out var sum, []));
         Assert.Equal(1_001, (int)sum.Hash);
 
         static void Cut(LeafIndex index, int at) =>
-            index.Replace(index.Find(Start(at)), [Leaf.Clean(Start(at), DigestForm.Encoding, 1, 2, 5), Leaf.Clean([.. Start(at), 7], DigestForm.Encoding, 1, 2, 5)]);
+            index.Replace(index.Find(Start(at)), [Leaf.Clean(Start(at), 1, 2, 5), Leaf.Clean([.. Start(at), 7], 1, 2, 5)]);
     }
 
     [Theory]
@@ -107,7 +106,7 @@ public sealed class LeafSurveyTests
     }
 
     private void Fill(int leaves) => _tables[TreeStore.Table] = new LeafIndex(
-        TreeStore.Table, Enumerable.Range(0, leaves).Select(static number => Leaf.Clean(number == 0 ? First : Start(number), DigestForm.Encoding, 1, 2, oldestPurgeable: 5)));
+        TreeStore.Table, Enumerable.Range(0, leaves).Select(static number => Leaf.Clean(number == 0 ? First : Start(number), 1, 2, oldestPurgeable: 5)));
 
     private static byte[] Start(int number = 0) => TreeStore.Key(number);
 }

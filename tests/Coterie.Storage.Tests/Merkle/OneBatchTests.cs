@@ -255,8 +255,8 @@ public sealed class OneBatchTests
             if (KnowsHash)
             {
                 var leaf = Basis.Leaves[0].Leaf;
-                var hash = keys.Aggregate(leaf.Hash, static (hash, key) => EntryHash.TryOf(DigestForm.Encoding, key, [1], out var row) ? hash - row : hash);
-                LeafAfter = Leaf.Clean(leaf.Start, DigestForm.Encoding, hash, leaf.Count - keys.Length, long.MaxValue);
+                var hash = keys.Aggregate(leaf.Hash, static (hash, key) => hash - EntryHash.OfBytes(key, [1]));
+                LeafAfter = Leaf.Clean(leaf.Start, hash, leaf.Count - keys.Length, long.MaxValue);
             }
         }
 

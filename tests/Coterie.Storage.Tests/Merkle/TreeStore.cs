@@ -60,7 +60,7 @@ internal sealed class TreeStore
     public List<LeafView> Views()
     {
         var views = new List<LeafView>();
-        Leaves.Survey.TrySummarize(DigestForm.Encoding, Lower(Table), MerkleLeaves.EndOfTable(Table), long.MaxValue, out _, views);
+        Leaves.Survey.TrySummarize(Lower(Table), MerkleLeaves.EndOfTable(Table), long.MaxValue, out _, views);
         return views;
     }
 
@@ -70,7 +70,7 @@ internal sealed class TreeStore
         var leaves = new KeyRange(view.Start, view.End).CutAt([.. cuts.Select(Key)]).Select(range =>
         {
             var (hash, count) = HashOf(Engine, range.Lower, range.Upper);
-            return Leaf.Clean(range.Lower, DigestForm.Encoding, hash, count, long.MaxValue);
+            return Leaf.Clean(range.Lower, hash, count, long.MaxValue);
         });
         return new CleanWrite(Leaves, view, [.. leaves]);
     }
@@ -128,8 +128,7 @@ internal sealed class TreeStore
         using var cursor = engine.Scan(StorageArea.Data, lower, upper, reverse: false);
         while (cursor.MoveNext())
         {
-            Assert.True(EntryHash.TryOf(DigestForm.Encoding, cursor.Key, cursor.Value, out var entry));
-            hash += entry;
+            hash += EntryHash.OfBytes(cursor.Key, cursor.Value);
             count++;
         }
 

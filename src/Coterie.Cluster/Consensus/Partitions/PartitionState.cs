@@ -1,7 +1,6 @@
 using System.Buffers;
 using System.Collections.Immutable;
 using Coterie.Cluster.Consensus.Paxos;
-using Coterie.Model.Formats;
 using Coterie.Model.Metadata;
 using Coterie.Model.Reads;
 using Coterie.Model.Wire;
@@ -32,9 +31,6 @@ public sealed record PartitionState(AcceptorState Next, Proposal? Committed, Imm
 
     /// <summary>How long a proposal's id is kept, in microseconds counted back from the latest commit. No proposer asks about older ids.</summary>
     private const long RememberedFor = 60_000_000;
-
-    /// <summary>The first format level that supports Paxos on partitions.</summary>
-    public static FormatLevel Since { get; } = new(5);
 
     /// <summary>How many committed proposal ids are kept. After this many later commits, a proposer can no longer learn its outcome.</summary>
     private const int EarlierMax = 32;

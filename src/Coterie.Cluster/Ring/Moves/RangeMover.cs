@@ -33,7 +33,7 @@ public sealed class RangeMover(ClusterContext cluster, string rack, RingProposal
             await Task.Delay(cluster.Time.UntilNext(options.CheckInterval), cluster.Time, Stopping);
             var current = cluster.Metadata.Current;
             _absences.Update(current.Nodes.Keys, node => node == cluster.Self || cluster.Liveness.IsAlive(node));
-            if (current.IsBootstrapped && current.FormatLevel >= MembershipChange.Since && (OwnRack(current) ?? (proposals.IsFirst(current) ? await NextAsync(current) : null)) is { } change)
+            if (current.IsBootstrapped && (OwnRack(current) ?? (proposals.IsFirst(current) ? await NextAsync(current) : null)) is { } change)
             {
                 await proposals.TryAsync(change, Stopping);
             }
@@ -72,7 +72,7 @@ public sealed class RangeMover(ClusterContext cluster, string rack, RingProposal
             _step = (ring.Epoch, cluster.Time.GetTimestamp());
         }
 
-        // Leaving nodes are asked too, because below format level 11 the move must wait for their hints.
+        // Leaving nodes are asked too, although they receive no ranges.
         var leaving = ring.Leaving.Except(ring.Gone).Except(ring.Departing);
         var asked = moving.SelectMany(static group => group.Receiving).Concat(leaving).Except(silent);
         return cluster.Time.GetElapsedTime(_step.Since) >= options.StepMin && await AreReadyAsync([.. asked], ring.Epoch)

@@ -99,8 +99,7 @@ internal sealed class ReplicaComparison(ReadRoundSender rounds, ILogger logger, 
     /// </returns>
     private async Task<(ComparedRows Compared, Reconciler? Replies)> AttemptAsync(ReadCommand asked, IReadOnlyList<Participant>? known)
     {
-        var holdsSnapshots = asked.OmitsRows && rounds.Cluster.Metadata.Current.FormatLevel >= ReadCommand.SnapshotsSince;
-        var attempt = context with { Snapshot = holdsSnapshots ? rounds.Cluster.Ids.NextGuid() : null };
+        var attempt = context with { Snapshot = asked.OmitsRows ? rounds.Cluster.Ids.NextGuid() : null };
         var started = rounds.Time.GetTimestamp();
         var round = await rounds.AskAsync(asked, replicas, attempt, mode, known);
         try

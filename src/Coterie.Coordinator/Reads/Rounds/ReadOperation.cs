@@ -4,7 +4,6 @@ using Coterie.Cluster.Transport;
 using Coterie.Model.Consistency;
 using Coterie.Model.Pooling;
 using Coterie.Model.Reads;
-using Coterie.Model.Rows;
 using Coterie.Model.Schema;
 using Coterie.Model.Threading;
 using Coterie.Model.Time;
@@ -219,7 +218,7 @@ internal sealed class ReadOperation : IReplySink, IValueTaskSource<ReadRoundResu
 
         try
         {
-            var hash = !isData ? ReadDigest.Decode(body).Hash : _core.ComparesAnswers ? ReadDigest.HashOf(ReadReply.ResponseOf(body), DigestForm.Meaning) : default;
+            var hash = !isData ? ReadDigest.Decode(body).Hash : _core.ComparesAnswers ? ReadDigest.HashOf(ReadReply.ResponseOf(body)) : default;
             _context.Report?.Answered(_replicas.Nodes[slot], elapsed, isData, body.ToArray());
             if (isData && !_answered)
             {

@@ -4,7 +4,6 @@ using Coterie.Host.Configuration;
 using Coterie.Model.Keys;
 using Coterie.Model.Metadata;
 using Coterie.Model.Metadata.Drops;
-using Coterie.Model.Metadata.Ring;
 using Coterie.Node;
 using Coterie.Storage;
 
@@ -39,9 +38,7 @@ internal sealed class DropRoutes(CoterieNode node, IStorageEngine engine, TimeSp
         var metadata = node.Metadata;
         if (DroppedThing.Find(metadata, request.Name) is not { } thing)
         {
-            return AdminAnswer.Text(404, metadata.FormatLevel < MembershipChange.Since
-                ? $"undrop needs format level {MembershipChange.Since}, but the cluster uses {metadata.FormatLevel}: it rises when all nodes run {MembershipChange.Since.FirstVersion} or later"
-                : DroppedThing.Like(metadata, request.Name) is { Count: > 0 } like ? WhatToType(request, like)
+            return AdminAnswer.Text(404, DroppedThing.Like(metadata, request.Name) is { Count: > 0 } like ? WhatToType(request, like)
                 : $"nothing named {request.Name} was dropped or truncated in the last {Duration.Format(keepFor)}; anything older is gone, and everything is gone on a node whose disk filled up");
         }
 

@@ -15,21 +15,16 @@ internal sealed class FormatJobs(CoterieNode node, IStorageEngine engine)
         }
 
         var outlook = formats.Outlook();
-        var metadata = node.Metadata;
-        var (left, leaves) = (0L, 0L);
-        foreach (var table in metadata.Stored.Values.Where(static keyspace => !keyspace.IsLeaderBased).SelectMany(static keyspace => keyspace.Tables.Values))
-        {
-            var described = node.Leaves.Survey.Describe(table.StorageId.Value, metadata.DigestForm);
-            (left, leaves) = (left + described.OtherForm, leaves + described.Leaves);
-        }
-
+        var leaves = node.Metadata.Stored.Values.Where(static keyspace => !keyspace.IsLeaderBased)
+            .SelectMany(static keyspace => keyspace.Tables.Values)
+            .Sum(table => (long)node.Leaves.Survey.Describe(table.StorageId.Value).Leaves);
         var report = new FormatReport(
             outlook.Level.Number,
             outlook.Level.FirstVersion,
             outlook.Next.Number,
             outlook.RisesByItself,
             engine.Format.Number,
-            left,
+            LeavesLeft: 0,
             leaves,
             [.. outlook.Members.Select(member => new MemberFormatReport(
                 member.Node.ToString(), AddressOf(member.Node), member.Reads?.Number, member.Reads?.FirstVersion, member.Holds))]);

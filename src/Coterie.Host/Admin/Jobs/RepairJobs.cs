@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Coterie.Model.Messages;
 using Coterie.Model.Metadata;
 using Coterie.Repair;
 
@@ -35,10 +34,7 @@ internal sealed class RepairJobs(Func<RepairService?> service, Func<ClusterMetad
             return AdminAnswer.NotReady;
         }
 
-        var current = metadata();
-        return Unknown(request, current) is { } unknown ? AdminAnswer.Text(404, unknown)
-            : Obstacle(request, current) is { } obstacle ? AdminAnswer.Text(409, obstacle)
-            : Begin(repair, request);
+        return Unknown(request, metadata()) is { } unknown ? AdminAnswer.Text(404, unknown) : Begin(repair, request);
     }
 
     public AdminAnswer Follow(string id) => _runs.Find(id) is { } run
@@ -51,13 +47,6 @@ internal sealed class RepairJobs(Func<RepairService?> service, Func<ClusterMetad
         : !metadata.Keyspaces.ContainsKey(request.Keyspace) ? $"there is no keyspace {request.Keyspace}"
         : request.Table is not null && metadata.Table(request.Keyspace, request.Table) is null ? $"there is no table {request.Keyspace}.{request.Table}"
         : null;
-
-    /// <summary>Returns why the named keyspace cannot be compared, or null if it can.</summary>
-    internal static string? Obstacle(RepairRequest request, ClusterMetadata metadata) =>
-        request.Keyspace is { } name && metadata.Keyspaces[name].IsLeaderBased && metadata.FormatLevel < GroupRound.Since
-            ? $"the keyspace {name} is leader-based (consistency = 'global'): "
-                + $"its replicas are compared from format level {GroupRound.Since} on"
-            : null;
 
     internal static RepairProgress Describe(string id, RepairRun run)
     {

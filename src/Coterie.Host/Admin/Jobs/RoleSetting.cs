@@ -49,8 +49,7 @@ internal sealed class RoleSetting(CoterieNode node, OperatorFile file, IPassword
     }
 
     private static AdminAnswer? Problem(ClusterMetadata metadata, SetRoleRequest request) =>
-        metadata.FormatLevel < RoleChange.Since ? AdminAnswer.Text(409, $"the cluster uses format level {metadata.FormatLevel}, but roles need {RoleChange.Since}: see 'coterie format'")
-        : request.Create && metadata.Roles.ContainsKey(request.Name!) ? AdminAnswer.Text(409, $"role {request.Name} already exists; 'coterie role password' resets its password")
+        request.Create && metadata.Roles.ContainsKey(request.Name!) ? AdminAnswer.Text(409, $"role {request.Name} already exists; 'coterie role password' resets its password")
         : !request.Create && !metadata.Roles.ContainsKey(request.Name!) ? AdminAnswer.Text(404, $"there is no role {request.Name}; 'coterie role create' creates one")
         : PasswordRules.Problem(request.Password!) is { } problem ? AdminAnswer.Text(400, problem)
         : null;

@@ -10,10 +10,9 @@ namespace Coterie.Host.Admin;
 /// <summary>Lets the surviving members take over when most voters of the metadata or of a Raft group are lost.</summary>
 internal sealed class TakeOverJob(CoterieNode node)
 {
-    /// <summary>Reports which majorities are lost. Like earlier versions, it answers 404 below the format level that this needs.</summary>
-    public async ValueTask<AdminAnswer> InspectAsync() => node.Recovery is not { } recovery ? AdminAnswer.NotReady
-        : node.Metadata.FormatLevel < RestartGroups.Level ? AdminAnswer.Text(404, $"this needs format level {RestartGroups.Level}")
-        : Json(await recovery.InspectAsync());
+    /// <summary>Reports which majorities are lost.</summary>
+    public async ValueTask<AdminAnswer> InspectAsync() =>
+        node.Recovery is not { } recovery ? AdminAnswer.NotReady : Json(await recovery.InspectAsync());
 
     /// <summary>Takes over the metadata and the Raft groups, from members that are gone and from emptied ones.</summary>
     public async ValueTask<AdminAnswer> RecoverAsync(ReadOnlyMemory<byte> body)
@@ -45,7 +44,7 @@ internal sealed class TakeOverJob(CoterieNode node)
         }
     }
 
-    /// <summary>Takes over only the metadata, as commands before 0.11.0 and clusters below format level 10 do.</summary>
+    /// <summary>Takes over only the metadata, as commands before 0.11.0 do.</summary>
     public async ValueTask<AdminAnswer> RunAsync(ReadOnlyMemory<byte> body)
     {
         var request = AdminBody.Parse(body, RepairJson.Default.TakeOverRequest);

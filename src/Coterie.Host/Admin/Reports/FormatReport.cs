@@ -6,7 +6,7 @@ namespace Coterie.Host.Admin;
 /// <param name="Next">The highest level that all reachable members support. Equals <paramref name="Level"/> if the level cannot rise.</param>
 /// <param name="RisesByItself">True if all members are reachable and support the next level, and no member is configured to hold the level.</param>
 /// <param name="StoreLevel">The format level of the responding node's store.</param>
-/// <param name="LeavesLeft">How many of the node's Merkle tree leaves are still hashed in the previous level's format. 0 once all are rehashed.</param>
+/// <param name="LeavesLeft">Always 0. Up to 0.12.0: how many of the node's Merkle tree leaves are still hashed as at format level 0.</param>
 /// <param name="Leaves">The total number of Merkle tree leaves.</param>
 public sealed record FormatReport(
     int Level, string? Version, int Next, bool RisesByItself, int StoreLevel, long LeavesLeft, long Leaves, IReadOnlyList<MemberFormatReport> Members);

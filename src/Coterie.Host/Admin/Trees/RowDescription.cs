@@ -70,7 +70,7 @@ internal static class RowDescription
             }
         }
 
-        EntryHash.TryOf(DigestForm.Meaning, key, row, out var hash);
+        EntryHash.TryOf(key, row, out var hash);
         return new RowVersionReport(hash.ToString("x32", CultureInfo.InvariantCulture), cells, leftOut);
     }
 

@@ -89,7 +89,7 @@ internal sealed class TreeRoutes(CoterieNode node, string datacenter)
         try
         {
             var salt = (ulong)Random.Shared.NextInt64();
-            return await ask(question, new MerkleInspection(messenger, node.Id, question.Table.StorageId, pair.Shared, pair.Left, pair.Right, salt, node.Metadata.DigestForm));
+            return await ask(question, new MerkleInspection(messenger, node.Id, question.Table.StorageId, pair.Shared, pair.Left, pair.Right, salt));
         }
         catch (Exception e) when (e is ExchangeFailedException or MalformedDataException)
         {

@@ -17,7 +17,7 @@ public static class VoterPlacement
     {
         var voters = VotersOf(metadata);
         var candidates = Candidates(metadata).FindAll(node => IsFree(node, voters) && isHealthy(node.Id));
-        if (metadata.FormatLevel < SetVoter.Level || candidates.Count == 0)
+        if (candidates.Count == 0)
         {
             return null;
         }

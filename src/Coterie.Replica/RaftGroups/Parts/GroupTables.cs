@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using Coterie.Cluster.Metadata.View;
 using Coterie.Cluster.Ring;
 using Coterie.Model.Keys;
-using Coterie.Model.Messages;
 using Coterie.Model.Metadata.Ring;
 using Coterie.Model.Schema;
 
@@ -14,12 +13,6 @@ public sealed class GroupTables(IMetadataView metadata, ReplicaMaps maps)
 {
     /// <summary>All Raft groups of leader-based keyspaces. A group is listed once for each keyspace.</summary>
     public IEnumerable<ReplicaGroup> Groups() => metadata.Current.Stored.Values.Where(static keyspace => keyspace.IsLeaderBased).SelectMany(keyspace => maps.For(keyspace.Name)?.Groups ?? []);
-
-    /// <summary>True if the format level allows Raft groups to change members and to split.</summary>
-    public bool MayChange => metadata.Current.FormatLevel >= MembershipChange.Since;
-
-    /// <summary>True if the format level allows members to be compared, and to report that they are unfit to lead.</summary>
-    public bool MayCompare => metadata.Current.FormatLevel >= GroupRound.Since;
 
     public Epoch Epoch => metadata.Current.Epoch;
 

@@ -3,7 +3,6 @@ using Coterie.Model.Keys;
 using Coterie.Model.Messages;
 using Coterie.Model.Mutations;
 using Coterie.Model.Reads;
-using Coterie.Model.Rows;
 
 namespace Coterie.Replica.RaftGroups.StateMachine;
 
@@ -38,7 +37,7 @@ internal sealed class Comparisons(MemberContext member, Proposals proposals, Act
             return false;
         }
 
-        var held = new Held(mutation.ToArray(), once, null, default, default, deadline, reply);
+        var held = new Held(mutation.ToArray(), once, null, default, deadline, reply);
         partition.Waiting.Enqueue(held);
         Taken(held);
         return true;
@@ -51,7 +50,7 @@ internal sealed class Comparisons(MemberContext member, Proposals proposals, Act
         _term = term;
         var reader = new ReadCommandReader(request.Read);
         var key = (reader.Table, reader.Token);
-        var held = new Held(request.Mutation.ToArray(), once, [(byte)ReadRequestHead.Data, .. request.Read], request.Expected, request.Form, deadline, reply);
+        var held = new Held(request.Mutation.ToArray(), once, [(byte)ReadRequestHead.Data, .. request.Read], request.Expected, deadline, reply);
         Taken(held);
         if (_partitions.TryGetValue(key, out var partition))
         {
@@ -179,7 +178,7 @@ internal sealed class Comparisons(MemberContext member, Proposals proposals, Act
         {
             proposals.Decide(held.Reply, status == ReplyStatus.Failed ? LeaderVerdict.Failed : LeaderVerdict.Busy);
         }
-        else if (ReadDigest.HashOf(ReadReply.ResponseOf(body), held.Form) == held.Expected)
+        else if (ReadDigest.HashOf(ReadReply.ResponseOf(body)) == held.Expected)
         {
             proposals.Write(held.Mutation, held.Once, held.Deadline, held.Reply);
         }
@@ -278,7 +277,7 @@ internal sealed class Comparisons(MemberContext member, Proposals proposals, Act
     }
 
     /// <param name="Read">The encoded read request; null for an unconditional write.</param>
-    private sealed record Held(byte[] Mutation, OnceWrite? Once, byte[]? Read, UInt128 Expected, DigestForm Form, long Deadline, ReplyTo Reply)
+    private sealed record Held(byte[] Mutation, OnceWrite? Once, byte[]? Read, UInt128 Expected, long Deadline, ReplyTo Reply)
     {
         public int Bytes => Mutation.Length + (Read?.Length ?? 0);
     }

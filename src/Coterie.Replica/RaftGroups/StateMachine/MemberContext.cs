@@ -52,7 +52,7 @@ internal sealed class MemberContext(GroupParts parts, ReplicaGroup group, GroupS
     public bool IsOutvoted => _outvotedAt is { } at && parts.Time.GetElapsedTime(at) < OutvotedFor;
 
     /// <summary>True if this member's rows are missing or wrong. It then leads only if no other member can.</summary>
-    public bool IsUnfit => (NeedsRows || IsOutvoted) && parts.GroupTables.MayCompare;
+    public bool IsUnfit => NeedsRows || IsOutvoted;
 
     /// <summary>True if reads are refused: rows are missing, or the member lost its disk and is still passive.</summary>
     public bool IsClosed => parts.Closed.Contains(store.Group);

@@ -1,7 +1,6 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
 using Coterie.Cql.Plans;
-using Coterie.Model.Formats;
 using Coterie.Model.Reads;
 using Coterie.Protocol;
 using Coterie.Server.Cql.Prepared;
@@ -16,15 +15,14 @@ internal sealed class PagingState
 {
     private const byte Version = 4;
 
-    /// <summary>The version written below format level 9. It has only the MAC that covers the statement, so no other statement can resume from it.</summary>
+    /// <summary>The version of format levels below 9, which is only read. It has only the statement MAC.</summary>
     private const byte VersionOfOneStatement = 3;
 
-    /// <summary>Like version 3, but without the rows-taken field. Written when that count is 0.</summary>
+    /// <summary>Like version 3, but without the rows-taken field. That count is then 0.</summary>
     private const byte VersionWithoutTaken = 2;
     private const int MacBytes = 16;
     private const int FixedBytes = 1 + 4 + 4 + 1 + 8 + 2 + 4;
 
-    private static readonly FormatLevel Since = new(9);
     private static readonly BoundValues NoValues = new();
 
     private readonly byte[] _key;
@@ -33,16 +31,14 @@ internal sealed class PagingState
         _key = HMACSHA256.HashData(cluster.Value.ToByteArray(bigEndian: true), "coterie paging state"u8);
 
     /// <param name="table">The table's id, which differs for a later table with the same name.</param>
-    /// <param name="level">The cluster's format level, which decides the version that all members can read.</param>
-    public byte[] Write(in PagePosition position, PreparedId statement, BoundValues values, Guid table, FormatLevel level)
+    public byte[] Write(in PagePosition position, PreparedId statement, BoundValues values, Guid table)
     {
         var after = position.After.GetValueOrDefault();
-        var version = level >= Since ? Version : position.Taken > 0 ? VersionOfOneStatement : VersionWithoutTaken;
         var keysEnd = FixedBytes + after.PartitionKey.Length + after.EntryKey.Length;
-        var end = keysEnd + (version == VersionWithoutTaken ? 0 : sizeof(int));
-        var state = new byte[end + MacsBytes(version)];
+        var end = keysEnd + sizeof(int);
+        var state = new byte[end + MacsBytes(Version)];
         var span = state.AsSpan();
-        span[0] = version;
+        span[0] = Version;
         BinaryPrimitives.WriteInt32BigEndian(span[1..], position.Command);
         BinaryPrimitives.WriteInt32BigEndian(span[5..], position.Left);
         span[9] = position.After is null ? (byte)0 : (byte)1;
@@ -51,17 +47,9 @@ internal sealed class PagingState
         BinaryPrimitives.WriteInt32BigEndian(span[20..], after.EntryKey.Length);
         after.PartitionKey.Span.CopyTo(span[FixedBytes..]);
         after.EntryKey.Span.CopyTo(span[(FixedBytes + after.PartitionKey.Length)..]);
-        if (version != VersionWithoutTaken)
-        {
-            BinaryPrimitives.WriteInt32BigEndian(span[keysEnd..], position.Taken);
-        }
-
+        BinaryPrimitives.WriteInt32BigEndian(span[keysEnd..], position.Taken);
         Mac(span[..end], statement, values, table).CopyTo(span[end..]);
-        if (version == Version)
-        {
-            Mac(span[..^MacBytes], default, NoValues, table).CopyTo(span[^MacBytes..]);
-        }
-
+        Mac(span[..^MacBytes], default, NoValues, table).CopyTo(span[^MacBytes..]);
         return state;
     }
 

@@ -316,7 +316,7 @@ internal sealed class RequestDispatcher : IRequestDispatcher
         var fresh = _services.Compile(text, keyspace, request);
         if (keyspace is not null && !fresh.Plan.DependsOnUse)
         {
-            id = _services.Prepared.Ids.Choose(request.Connection.RemoteEndPoint, id, PreparedId.Of(null, text), fresh.Metadata.FormatLevel);
+            id = _services.Prepared.Ids.Choose(request.Connection.RemoteEndPoint, id, PreparedId.Of(null, text));
         }
 
         Span<byte> idBytes = stackalloc byte[PreparedId.Size];

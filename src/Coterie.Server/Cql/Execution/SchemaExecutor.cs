@@ -1,6 +1,5 @@
 using Coterie.Cluster.Metadata.View;
 using Coterie.Cql.Plans;
-using Coterie.Model.Feeds;
 using Coterie.Model.Metadata;
 using Coterie.Model.Metadata.Access;
 using Coterie.Model.Metadata.Ring;
@@ -21,7 +20,7 @@ internal sealed class SchemaExecutor(CqlServices services)
             throw ClientErrorException.Invalid($"{plan.Keyspace} keyspace is not user-modifiable.");
         }
 
-        var feedWarning = await PrepareBreakAsync(plan.Change);
+        await PrepareBreakAsync(plan.Change);
         var result = await services.Metadata.ChangeSchemaAsync(Owned(request, plan.Change), services.Stopping);
         ThrowIfRefused(result.Outcome, plan);
         if (plan.Change is AlterTable { StartsFeed: true } && result.Warning is { } unconfirmed)
@@ -30,7 +29,7 @@ internal sealed class SchemaExecutor(CqlServices services)
                 $"The feed is on, but may miss writes through nodes that have not confirmed that. Repeat the statement until it succeeds. {unconfirmed}");
         }
 
-        string?[] warnings = [plan.Warning, feedWarning, Shortage(result.Outcome.Metadata, plan.Change), result.Warning];
+        string?[] warnings = [plan.Warning, Shortage(result.Outcome.Metadata, plan.Change), result.Warning];
         request.Warnings = [.. warnings.OfType<string>()];
         Answer.Begin(request);
         if (plan.ChangeType is { } change && result.Outcome.Changed)
@@ -59,23 +58,14 @@ internal sealed class SchemaExecutor(CqlServices services)
     }
 
     /// <summary>If the change turns a feed on again, lets the earlier writes get their numbers before the break.</summary>
-    /// <returns>A warning if there will be no break.</returns>
-    private async Task<string?> PrepareBreakAsync(MetadataChange change)
+    private async Task PrepareBreakAsync(MetadataChange change)
     {
         var metadata = services.Metadata.Current;
-        if (change is not AlterTable { StartsFeed: true } alter
-            || metadata.Table(alter.Keyspace, alter.Name)?.Feed is not { Options.IsOn: false } feed)
+        if (change is AlterTable { StartsFeed: true } alter
+            && metadata.Table(alter.Keyspace, alter.Name)?.Feed is { Options.IsOn: false } feed)
         {
-            return null;
+            await new PendingWrites(new FeedRows(services, metadata.Keyspaces[alter.Keyspace], feed)).DrainAsync();
         }
-
-        if (metadata.FormatLevel < FeedOptions.BreaksSince)
-        {
-            return $"Below format level {FeedOptions.BreaksSince}, readers cannot tell that the feed was off. Rebuild what they derive";
-        }
-
-        await new PendingWrites(new FeedRows(services, metadata.Keyspaces[alter.Keyspace], feed)).DrainAsync();
-        return null;
     }
 
     private static string? Shortage(ClusterMetadata metadata, MetadataChange change) =>

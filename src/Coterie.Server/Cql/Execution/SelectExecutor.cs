@@ -163,7 +163,7 @@ internal sealed class SelectExecutor(CqlServices services)
     {
         page.Finish(((SelectPlan)statement.Compiled.Plan).IsGrouped);
         var state = page.Rest is { } rest
-            ? Paging().Write(rest, statement.Id, statement.Values, statement.Compiled.Table!.Id, statement.Compiled.Metadata.FormatLevel)
+            ? Paging().Write(rest, statement.Id, statement.Values, statement.Compiled.Table!.Id)
             : [];
         HeapRoom.Require(request.Rows.WrittenCount);
         Answer.Begin(request, page.Report, statement.Compiled.Metadata);

@@ -1,16 +1,15 @@
 using System.Collections.Concurrent;
 using System.Net;
-using Coterie.Model.Formats;
 
 namespace Coterie.Server.Cql.Prepared;
 
-/// <summary>Chooses a prepared statement's id. Below format level 9 the id always covers the session's keyspace; from level 9, only if the statement depends on
-/// that keyspace. A driver that prepares again after an Unprepared error fails unless it gets the same id as before. So a client that just got that error for
-/// one of the two possible ids gets that id.</summary>
+/// <summary>
+/// Chooses a prepared statement's id. It covers the session's keyspace only if the statement depends on that keyspace, but a client may
+/// hold an id from below format level 9, which always did. A driver that prepares again after an Unprepared error fails unless it gets the
+/// same id as before. So a client that just got that error for one of the two possible ids gets that id.
+/// </summary>
 internal sealed class PreparedIdChoice
 {
-    private static readonly FormatLevel Since = new(9);
-
     /// <summary>Unknown ids that clients asked for, each with a sequence number. Port 0 stands for all of a host's connections, because a driver may prepare
     /// the statement again on a different connection.</summary>
     private readonly ConcurrentDictionary<(IPAddress Client, int Port, PreparedId Id), long> _missed = [];
@@ -37,10 +36,10 @@ internal sealed class PreparedIdChoice
     }
 
     /// <summary>Chooses between the two possible ids of a statement that does not depend on the session's keyspace.</summary>
-    public PreparedId Choose(IPEndPoint client, PreparedId withKeyspace, PreparedId without, FormatLevel level)
+    public PreparedId Choose(IPEndPoint client, PreparedId withKeyspace, PreparedId without)
     {
         var order = Order(client.Port) is not 0 and var own ? own : Order(0);
-        return order > 0 || (order == 0 && level < Since) ? withKeyspace : without;
+        return order > 0 ? withKeyspace : without;
 
         int Order(int port) => _missed.GetValueOrDefault((client.Address, port, withKeyspace)).CompareTo(_missed.GetValueOrDefault((client.Address, port, without)));
     }

@@ -60,7 +60,7 @@ internal sealed class MemberSchemas : IDisposable
 
     private void Remember(ClusterMetadata before, ClusterMetadata after)
     {
-        if (!ReferenceEquals(before.Keyspaces, after.Keyspaces) || before.FormatLevel != after.FormatLevel)
+        if (!ReferenceEquals(before.Keyspaces, after.Keyspaces))
         {
             _schemas = [.. _schemas.TakeLast(RememberedMax - 1), after];
         }

@@ -61,7 +61,7 @@ internal sealed class ItemTables(ExecutionServices services)
     {
         var name = ItemSchema.NameOf(plan.Table);
         MetadataChange create = new CreateTable(plan.Table, IfNotExists: false);
-        if (!services.Metadata.Current.Keyspaces.ContainsKey(plan.Keyspace.Name) && create.LeastLevel <= services.Metadata.Current.FormatLevel)
+        if (!services.Metadata.Current.Keyspaces.ContainsKey(plan.Keyspace.Name))
         {
             await ChangeAsync(new CreateKeyspace(plan.Keyspace, IfNotExists: true), name);
         }
