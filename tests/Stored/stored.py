@@ -1,9 +1,10 @@
 #!/usr/bin/env python3
 """Sets of data directories that released versions have written, and whether a program opens them whole.
 
-usage: stored.py check COTERIE [VERSION...]    reads, writes, repairs and restarts three nodes on each set; without VERSION: all sets
+usage: stored.py check COTERIE [VERSION...]    reads, writes, repairs and restarts three nodes on each set
        stored.py make COTERIE VERSION          writes a new set; COTERIE is the command of that version
 
+Without VERSION, all sets are checked. Outside the long tier, those between the oldest and the newest are then only read.
 A set is VERSION.tar.xz, the directories of three nodes that were killed, one of them earlier than the others; and VERSION.json, the answers.
 Where clients must log in, data/first-role in the archive says as whom.
 """
@@ -93,7 +94,7 @@ def make(coterie, version):
         (HERE / f"{version}.json").write_text(answers)
 
 
-def check(coterie, version):
+def check(coterie, version, only_read):
     """What is wrong, as lines; none if the set is as it was, and can be written, repaired and restarted."""
     stored = json.loads((HERE / f"{version}.json").read_text())
     with tempfile.TemporaryDirectory(prefix="coterie-stored-") as name:
@@ -101,7 +102,7 @@ def check(coterie, version):
         with tarfile.open(HERE / f"{version}.tar.xz") as archive:
             archive.extractall(directory)
         try:
-            use(coterie, directory, stored)
+            use(coterie, directory, stored, only_read)
         except AssertionError as problem:
             return str(problem).splitlines()
 
@@ -110,7 +111,7 @@ def check(coterie, version):
         return [f"a store was set aside: {path.relative_to(directory)}" for path in set_aside]
 
 
-def use(coterie: str, directory: pathlib.Path, stored: dict[str, object]) -> None:
+def use(coterie: str, directory: pathlib.Path, stored: dict[str, object], only_read: bool) -> None:
     """Compares the stored answers, writes, repairs, kills all nodes, and compares the answers again after their restart."""
     of_items = [question for question in stored if question.startswith(items.PREFIX)]
     of_rows = [question for question in stored if question not in of_items]
@@ -120,6 +121,8 @@ def use(coterie: str, directory: pathlib.Path, stored: dict[str, object]) -> Non
     with running(coterie, directory):
         with connected(directory) as session:
             expect(stored, contents.answers(session, of_rows) | items.answers(client, of_items), "after the start")
+            if only_read:
+                return
             written = changes.write(session, of_rows)
 
             # A feed gets its record shortly after the write.
@@ -184,10 +187,11 @@ def main(task, coterie, *versions):
             make(coterie, *versions)
             return 0
         failed = 0
-        versions = versions or sorted(path.stem for path in HERE.glob("*.json"))
-        for version in versions:
+        sets = sorted((path.stem for path in HERE.glob("*.json")), key=lambda name: [int(part) for part in name.split(".")])
+        only_read = [] if versions or os.environ.get("COTERIE_TIER") == "long" else sets[1:-1]
+        for version in versions or sets:
             began = time.monotonic()
-            difference = check(coterie, version)
+            difference = check(coterie, version, version in only_read)
             failed += bool(difference)
             print("\n".join([*difference[:60], f"[{'failed' if difference else 'passed'}] {time.monotonic() - began:.1f} what {version} stored"]), flush=True)
         return 1 if failed else 0
