@@ -34,6 +34,9 @@ import items
 HERE = pathlib.Path(__file__).resolve().parent
 START_SECONDS = 240
 
+# Time is not the subject here, so requests must not fail on a busy machine.
+TIMEOUTS = {f"COTERIE__Timeouts__{kind}": "25s" for kind in ("Write", "Read", "Range")}
+
 # The nodes of a set know one another by these for ever.
 ADDRESSES = ["127.0.90.1", "127.0.90.2", "127.0.90.3"]
 
@@ -45,7 +48,7 @@ def running(coterie, directory):
     auth = ["--auth"] if first_role(directory).exists() else []
     with open(log, "wb") as output:
         process = subprocess.Popen([coterie, "dev", "--no-console", "--address", ADDRESSES[0], "--data", str(directory / "data"), *auth],
-                                   stdin=subprocess.DEVNULL, stdout=output, stderr=subprocess.STDOUT)
+                                   stdin=subprocess.DEVNULL, stdout=output, stderr=subprocess.STDOUT, env=os.environ | TIMEOUTS)
         try:
             wait_until(lambda: process.poll() is not None or b"\nready" in b"\n" + log.read_bytes(), START_SECONDS)
             if process.poll() is not None:
@@ -61,7 +64,8 @@ def connected(directory):
     role = first_role(directory)
     login = PlainTextAuthProvider(*role.read_text().splitlines()) if role.exists() else None
     profile = ExecutionProfile(load_balancing_policy=RoundRobinPolicy(), request_timeout=60, consistency_level=ConsistencyLevel.QUORUM)
-    with Cluster(ADDRESSES, auth_provider=login, execution_profiles={EXEC_PROFILE_DEFAULT: profile}, protocol_version=4, connect_timeout=30) as driver:
+    with Cluster(ADDRESSES, auth_provider=login, execution_profiles={EXEC_PROFILE_DEFAULT: profile}, protocol_version=4,
+                 connect_timeout=30, control_connection_timeout=30) as driver:
         yield driver.connect()
 
 
