@@ -48,7 +48,7 @@ internal sealed class MerkleAnswers(IStorageEngine engine, MerkleLeaves leaves, 
         {
             unread.Clear();
             var left = HashedEntriesMax - rowsRead;
-            if (left <= 0 || !leaves.Survey.TrySummarize(head.Form, ranges[i].Lower, ranges[i].Upper, left, out var sum, unread))
+            if (left <= 0 || !leaves.Survey.TrySummarize(ranges[i].Lower, ranges[i].Upper, left, out var sum, unread))
             {
                 continue;
             }
@@ -92,7 +92,7 @@ internal sealed class MerkleAnswers(IStorageEngine engine, MerkleLeaves leaves, 
             }
 
             rowsRead++;
-            if (!EntryHash.TryOf(head.Form, cursor.Key, cursor.Row, out var entry))
+            if (!EntryHash.TryOf(cursor.Key, cursor.Row, out var entry))
             {
                 continue;
             }
@@ -130,7 +130,7 @@ internal sealed class MerkleAnswers(IStorageEngine engine, MerkleLeaves leaves, 
         for (var i = 0; i < digests.Length; i++)
         {
             row.ResetWrittenCount();
-            if (StoredRows.TryGet(engine, keys[i], row) && EntryHash.TryOf(head.Form, keys[i], row.WrittenSpan, out var hash))
+            if (StoredRows.TryGet(engine, keys[i], row) && EntryHash.TryOf(keys[i], row.WrittenSpan, out var hash))
             {
                 digests[i] = EntryHash.Short(hash, head.Salt);
             }
@@ -236,7 +236,7 @@ internal sealed class MerkleAnswers(IStorageEngine engine, MerkleLeaves leaves, 
             }
 
             rowsRead++;
-            if (!EntryHash.TryOf(head.Form, cursor.Key, cursor.Row, out var hash))
+            if (!EntryHash.TryOf(cursor.Key, cursor.Row, out var hash))
             {
                 continue;
             }

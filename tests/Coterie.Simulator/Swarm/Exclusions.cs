@@ -7,7 +7,7 @@ public static class Exclusions
 {
     private static readonly (Enum[] Ones, Enum[] Others)[] Rules =
     [
-        ([FaultKind.CutDatacenter, FaultKind.AlterDatacenters], [Layout.OneDatacenter]),
+        ([FaultKind.CutDatacenter, FaultKind.AlterDatacenters], [Layout.OneDatacenter, Layout.SharedMachines]),
         ([FaultKind.ChangeRack], [Layout.OneRack, Layout.SharedMachines]),
         ([FaultKind.ClockAhead, FaultKind.WrongClock], [Layout.ClocksApart]),
         ([FaultKind.FailSync], [Layout.PeriodicSync]),
