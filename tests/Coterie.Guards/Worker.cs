@@ -64,6 +64,7 @@ internal sealed class Worker(string assembly) : IDisposable
     public void Stop()
     {
         _process?.Kill(entireProcessTree: true);
+        _process?.WaitForExit();
         _process?.Dispose();
         _process = null;
     }

@@ -91,6 +91,22 @@ public sealed class ClockStampsTests
         Assert.Equal(500, Take(stamps, "a", (RowKey(1), Value(100, "x"))));
     }
 
+    [Fact]
+    public void A_range_deletion_counts_for_every_row_of_its_partition()
+    {
+        Take("a", (RangeKey(5, 6), Deletion(100)));
+        Assert.Equal(100, Take("a", (RowKey(5), Value(90, "x"))));
+    }
+
+    [Fact]
+    public void Neither_a_stamp_below_a_known_ceiling_nor_a_peers_ceiling_raises_it()
+    {
+        Take("a", (RowKey(1), Value(100, "x")));
+        Take("a", (RowKey(1), Value(101, "x")));
+        _replica.Stamps.Learn(new WriteTimestamp(9 * Step));
+        Assert.Equal(100 + Step, _replica.Stamps.Ceiling.Microseconds);
+    }
+
     private ClockStamps Restart()
     {
         var stamps = new ClockStamps(new LocalState(_replica.Engine, _replica));

@@ -23,6 +23,18 @@ public sealed class LocalStateTests
     }
 
     [Fact]
+    public async Task The_counting_identity_of_a_store_survives_a_restart()
+    {
+        var (first, ids) = (Identity(), new CountedIds());
+        await first.LoadAsync(ids);
+        var restarted = Identity();
+        await restarted.LoadAsync(ids);
+        Assert.Equal(first.Of(ReplicaFixture.Table, default), restarted.Of(ReplicaFixture.Table, default));
+
+        CountingIdentity Identity() => new(new LocalState(_replica.Engine, _replica), _replica.Horizons.Index);
+    }
+
+    [Fact]
     public async Task Metadata_is_stored_by_name_separately_from_local_state()
     {
         var store = new EngineMetadataStore(_replica.Engine, _replica, static (_, _) => Task.CompletedTask);
@@ -42,5 +54,12 @@ public sealed class LocalStateTests
         await Assert.ThrowsAsync<IOException>(() => store.PutAsync("log/1", new byte[] { 1 }));
         _replica.WriterIsFull = true;
         await Assert.ThrowsAsync<IOException>(() => store.PutAsync("log/1", new byte[] { 1 }));
+    }
+
+    private sealed class CountedIds : IdSource
+    {
+        private int _count;
+
+        public override Guid NextGuid() => new(++_count, 0, 0, new byte[8]);
     }
 }

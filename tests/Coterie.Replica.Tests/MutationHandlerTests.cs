@@ -1,5 +1,10 @@
 using Coterie.Cluster.Transport;
+using Coterie.Model.Feeds;
+using Coterie.Model.Mutations;
+using Coterie.Model.Pooling;
 using Coterie.Model.Reads;
+using Coterie.Replica.Mutations;
+using Coterie.Storage;
 using Coterie.Storage.Writer;
 using static Coterie.Replica.Tests.TestData;
 
@@ -57,6 +62,29 @@ public sealed class MutationHandlerTests
         Assert.Equal(ReplyStatus.Stale, _replica.Apply("a", (RowKey(1), Value(10, "x"))));
         Assert.Equal(ReplyStatus.Stale, _replica.ReadRaw(ReplicaFixture.Request(ReplicaFixture.Single("a", RowSlice.All), ReadRequestHead.Data)).Status);
         Assert.Equal(ReplyStatus.Ok, _replica.Mutate(ReplicaFixture.Mutation("a", (RowKey(1), Value(10, "x"))), verb: Verb.Replay));
+    }
+
+    [Theory]
+    [InlineData(Verb.Replay, 1, 1)]
+    [InlineData(Verb.Replay, 0, 0)]
+    [InlineData(Verb.Mutate, 1, 0)]
+    public void Only_an_old_replayed_write_counts_as_backlog(Verb verb, int days, int counted)
+    {
+        _replica.Time.Advance(TimeSpan.FromDays(days));
+        Assert.Equal(ReplyStatus.Ok, _replica.Mutate(ReplicaFixture.Mutation("a", (RowKey(1), Value(10, "x"))), verb));
+        Assert.Equal(counted, _replica.Counters.BacklogReplays.Value);
+    }
+
+    [Theory]
+    [InlineData(0, 1)]
+    [InlineData(1, 2)]
+    public void A_marked_write_gets_a_pending_row_only_if_it_has_records(int records, int operations)
+    {
+        var mutation = ReplicaFixture.Mutation("a", (RowKey(1), Value(10, "x")));
+        var marked = AttachedRecords.Attach(mutation, FeedMark.Of(new(8), 0, Guid.Empty), [.. Enumerable.Repeat(new byte[1], records)]);
+        var batch = new StorageBatch();
+        MutationBatch.Add(batch, new MutationReader(marked.Span), new PooledBuffer());
+        Assert.Equal(operations, batch.Count);
     }
 
     [Fact]

@@ -5,6 +5,7 @@ using Coterie.Replica.Deletes;
 using Coterie.Replica.Tests.Indexes;
 using Coterie.Storage;
 using Coterie.Storage.Merkle;
+using Coterie.Storage.Writer;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Coterie.Replica.Tests.Deletes;
@@ -45,6 +46,71 @@ public sealed class DroppedColumnTests
         store.Time.Advance(TimeSpan.FromDays(2));
         await StepAsync(store, dropped);
         Assert.Equal((0, 0, 3_000), Live(store));
+
+        // There is no third pass.
+        store.WriteState("p", 1, 20_000, "later");
+        store.Time.Advance(TimeSpan.FromDays(2));
+        await StepAsync(store, dropped);
+        Assert.Equal((1, 0, 3_000), Live(store));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_pass_whose_write_is_refused_or_fails_is_repeated(bool isRefused)
+    {
+        var store = WithDroppedCells(rows: 1);
+        await using var dropped = new DroppedColumns(
+            store.Engine, new FailsFirst(store, isRefused), store.Tables, store.Time, NullLogger<DroppedColumns>.Instance);
+        await StepAsync(store, dropped);
+        Assert.Equal(1, Live(store).State);
+        await StepAsync(store, dropped);
+        Assert.Equal(0, Live(store).State);
+    }
+
+    [Fact]
+    public async Task A_pass_writes_in_steps_and_only_for_cells_that_are_still_alive()
+    {
+        var store = WithDroppedCells(rows: 1_025);
+        var writes = 0;
+        store.BeforeKeeperWrites = () => writes++;
+        await using var dropped = new DroppedColumns(store.Engine, store, store.Tables, store.Time, NullLogger<DroppedColumns>.Instance);
+
+        // Each pass also records that it is done.
+        await StepAsync(store, dropped);
+        Assert.Equal(3, writes);
+        store.Time.Advance(TimeSpan.FromDays(2));
+        await StepAsync(store, dropped);
+        Assert.Equal(4, writes);
+    }
+
+    [Fact]
+    public async Task A_dropped_collection_is_deleted_up_to_its_newest_element()
+    {
+        var store = WithDroppedCells(rows: 0);
+        store.Write("p", 1, 5, static (ref RowWriter writer, WriteTimestamp at) =>
+        {
+            writer.BeginCollection(IndexFixture.Tags, Deletion.None);
+            writer.Element("a"u8, Value(at.Plus(1)));
+            writer.Element("b"u8, Value(at));
+        });
+        await using var dropped = new DroppedColumns(store.Engine, store, store.Tables, store.Time, NullLogger<DroppedColumns>.Instance);
+        await StepAsync(store, dropped);
+        Assert.Equal(0, Live(store).Tags);
+    }
+
+    /// <summary>Returns a store in which the first pass is due.</summary>
+    private static IndexFixture WithDroppedCells(int rows)
+    {
+        var store = new IndexFixture(hasIndexes: false);
+        for (var i = 0; i < rows; i++)
+        {
+            store.WriteState("p", i, 1, "x");
+        }
+
+        store.DropColumns("state", "tags");
+        store.Time.Advance(TimeSpan.FromMinutes(2));
+        return store;
     }
 
     private static Cell Value(WriteTimestamp at) => new() { Kind = CellKind.Plain, Timestamp = at, Value = "x"u8 };
@@ -71,5 +137,25 @@ public sealed class DroppedColumnTests
         }
 
         return (live[IndexFixture.State], live[IndexFixture.Tags], live[IndexFixture.Price]);
+    }
+
+    private sealed class FailsFirst(IStorageWriter writer, bool isRefused) : IStorageWriter
+    {
+        private int _writes;
+
+        public bool TryEnqueue(IPendingWrite write)
+        {
+            if (_writes++ > 0)
+            {
+                return writer.TryEnqueue(write);
+            }
+
+            if (!isRefused)
+            {
+                write.Completed(WriteResult.Failed);
+            }
+
+            return !isRefused;
+        }
     }
 }

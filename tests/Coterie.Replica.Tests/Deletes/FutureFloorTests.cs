@@ -1,6 +1,7 @@
 using Coterie.Cluster.Transport;
 using Coterie.Model.Deletes;
 using Coterie.Model.Ids;
+using Coterie.Model.Messages;
 using Coterie.Model.Time;
 using Coterie.Replica.Deletes;
 using Coterie.Replica.Mutations;
@@ -50,6 +51,22 @@ public sealed class FutureFloorTests
         await BeginAsync(Now);
         _replica.ResetFloors(Now);
         Assert.Equal(ReplyStatus.Ok, Write(Past));
+        Assert.False(_replica.Refuses(RowOrigin.Commit(Past, wasAccepted: true)));
+    }
+
+    [Fact]
+    public void Without_a_reset_a_mutation_from_the_future_is_taken() => Assert.Equal(ReplyStatus.Ok, Write(Future));
+
+    [Fact]
+    public async Task A_refusal_names_a_floor_in_the_future_only_if_that_is_its_cause()
+    {
+        Assert.Equal((ReplyStatus.Stale, false), (Write(default), StaleWrite.IsFloorAhead(_replica.LastBody)));
+        await JumpAsync();
+        Assert.Equal((ReplyStatus.Stale, true), (Write(Now), StaleWrite.IsFloorAhead(_replica.LastBody)));
+
+        _replica.Change(static metadata => metadata with { Ring = metadata.Ring with { LeastPlaced = new Epoch(1) } });
+        Assert.Equal(ReplyStatus.Moved, _replica.Apply("a", (RowKey(1), Value(1, "x"))));
+        Assert.Empty(_replica.LastBody!);
     }
 
     [Fact]

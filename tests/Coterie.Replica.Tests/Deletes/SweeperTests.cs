@@ -1,15 +1,9 @@
-using System.Buffers;
-using Coterie.Cluster.Ring;
-using Coterie.Model.Deletes;
-using Coterie.Model.Ids;
 using Coterie.Model.Keys;
 using Coterie.Model.Reads;
 using Coterie.Model.Rows;
-using Coterie.Model.Time;
 using Coterie.Replica.Deletes;
 using Coterie.Replica.Mutations;
 using Coterie.Replica.Merkle;
-using Coterie.Storage;
 using Coterie.Storage.Merkle;
 using Coterie.Storage.Writer;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -19,35 +13,8 @@ using static Coterie.Replica.Tests.TestData;
 namespace Coterie.Replica.Tests.Deletes;
 
 /// <summary>Tests the sweeper on the memory engine, with the real writer and real Merkle tree leaves.</summary>
-public sealed class SweeperTests : IAsyncLifetime, IStorageWriter
+public sealed class SweeperTests : SweepFixture
 {
-    private static readonly CreationTime Cut = new DeletionRules(TimeSpan.FromDays(10), TimeSpan.FromMinutes(10)).CutOf(Now);
-    private static readonly CreationTime Old = new(Cut.Milliseconds - 1);
-    private readonly ReplicaFixture _replica = new() { IsBootstrapped = true };
-    private readonly MerkleLeaves _leaves;
-    private readonly StorageWriter _writer;
-    private readonly Sweeper _sweeper;
-    private Action? _beforeSweep;
-
-    public SweeperTests()
-    {
-        _leaves = new MerkleLeaves(_replica.Engine, _replica.Time, new MerkleLeavesOptions(), NullLogger<MerkleLeaves>.Instance);
-        _leaves.Load();
-        _writer = new StorageWriter(_replica.Engine, new StorageWriterOptions(), NullLogger<StorageWriter>.Instance, _leaves);
-        _sweeper = new Sweeper(_replica.Engine, this, _leaves, _replica.Horizons);
-    }
-
-    private ReplicaGroup Group => _replica.Group;
-
-    public async ValueTask InitializeAsync()
-    {
-        _writer.Start();
-        var cuts = PairCuts.None(3).Raise(0, 1, Cut).Raise(0, 2, Cut).Raise(1, 2, Cut);
-        await _replica.Horizons.Exchanges.BeginAsync(Table, Group, Second, Now, cuts, default);
-    }
-
-    public async ValueTask DisposeAsync() => await _writer.StopAsync();
-
     [Fact]
     public async Task Only_tombstones_from_before_the_horizon_are_swept()
     {
@@ -326,56 +293,6 @@ public sealed class SweeperTests : IAsyncLifetime, IStorageWriter
         Assert.Equal(new SweepResult(0, 0, IsDone: true, long.MinValue), await sweeper.SweepAsync(Table, fresh.Group, [0], [0xFF], CancellationToken.None));
     }
 
-    bool IStorageWriter.TryEnqueue(IPendingWrite write)
-    {
-        _beforeSweep?.Invoke();
-        return _writer.TryEnqueue(write);
-    }
-
-    private static byte[] Prefix(string key)
-    {
-        var destination = new ArrayBufferWriter<byte>();
-        DataKey.WritePartition(Table, Partitioner.TokenOf(Key(key)), Key(key), destination);
-        return destination.WrittenSpan.ToArray();
-    }
-
-    private async Task PutAsync(string key, params (byte[] Key, byte[] Row)[] entries)
-    {
-        foreach (var (entryKey, row) in entries)
-        {
-            var merge = new Merge([.. Prefix(key), .. entryKey], row);
-            Assert.True(_writer.TryEnqueue(merge));
-            await merge.Done;
-        }
-    }
-
-    private async Task WriteAsync(IEnumerable<(byte[] Key, byte[] Row)> entries)
-    {
-        foreach (var some in entries.Chunk(2_000))
-        {
-            var writes = some.Select(static entry => new Merge(entry.Key, entry.Row)).ToList();
-            Assert.All(writes, write => Assert.True(_writer.TryEnqueue(write)));
-            await Task.WhenAll(writes.Select(static write => write.Done));
-        }
-    }
-
-    /// <summary>Makes the table's leaves clean.</summary>
-    private async Task HashAsync(DigestForm form)
-    {
-        var table = KeyRange.Of(Table);
-        foreach (var view in _leaves.Survey.Unswept(table.Lower, table.Upper, long.MaxValue, int.MaxValue))
-        {
-            var rewrite = new LeafRewrite(_leaves, view, Read(form, view));
-            Assert.True(_writer.TryEnqueue(rewrite));
-            Assert.Equal(WriteResult.Durable, await rewrite.Done);
-        }
-    }
-
-    private LeafReading Read(DigestForm form, in LeafView view) => LeafReading.Of(form, _replica.Engine, view.Start, view.End, Now, long.MaxValue);
-
-    private Task<bool> SweepLeavesAsync() =>
-        new LeafSweep(_sweeper, _leaves, new MerkleCounters()).SweepAsync(_sweeper.RuleOf(Table, Group), KeyRange.Of(Table), CancellationToken.None);
-
     /// <summary>Checks the state and hash of the table's only leaf, in memory and on disk.</summary>
     /// <returns>The leaf on disk.</returns>
     private LeafView AssertHashIsTrue(DigestForm form, bool isClean)
@@ -397,65 +314,9 @@ public sealed class SweeperTests : IAsyncLifetime, IStorageWriter
         return view;
     }
 
-    private static byte[] WideRowKey(int i) => [(byte)EntryKind.Row, (byte)(i >> 16), (byte)(i >> 8), (byte)i];
-
-    private static byte[] WideRangeKey(int i)
-    {
-        var key = new ArrayBufferWriter<byte>();
-        EntryKey.WriteRangeTombstone(WideRowKey(i), WideRowKey(i + 1), key);
-        return key.WrittenSpan.ToArray();
-    }
-
-    private Task<SweepResult> SweepAllAsync()
-    {
-        var lower = new ArrayBufferWriter<byte>();
-        DataKey.WriteTokenStart(Table, Token.Minimum, lower);
-        return _sweeper.SweepAsync(Table, Group, lower.WrittenSpan.ToArray(), MerkleLeaves.EndOfTable(Table.Value), CancellationToken.None);
-    }
-
     private async Task<(long Swept, bool IsDone)> SweptAsync()
     {
         var result = await SweepAllAsync();
         return (result.Swept, result.IsDone);
-    }
-
-    private byte[]? Row(string key, byte[] entryKey)
-    {
-        var row = new ArrayBufferWriter<byte>();
-        return _replica.Engine.Get(StorageArea.Data, [.. Prefix(key), .. entryKey], row, cachedOnly: false) == GetResult.Found ? row.WrittenSpan.ToArray() : null;
-    }
-
-    private List<byte[]> Keys(string key)
-    {
-        var prefix = Prefix(key);
-        var keys = new List<byte[]>();
-        using var cursor = _replica.Engine.Scan(StorageArea.Data, prefix, [.. prefix, 0xFF], reverse: false);
-        while (cursor.MoveNext())
-        {
-            keys.Add(cursor.Key[prefix.Length..].ToArray());
-        }
-
-        return keys;
-    }
-
-    private sealed class Merge(byte[] key, byte[] row) : IPendingWrite
-    {
-        private readonly TaskCompletionSource _done = new(TaskCreationOptions.RunContinuationsAsynchronously);
-
-        public Task Done => _done.Task;
-
-        public int Bytes => key.Length + row.Length;
-
-        public void AppendTo(StorageBatch batch)
-        {
-            batch.NoteCreated(RowPurge.OldestPurgeable(row));
-            batch.Merge(StorageArea.Data, key, row);
-        }
-
-        public void Completed(WriteResult result)
-        {
-            Assert.Equal(WriteResult.Durable, result);
-            _done.SetResult();
-        }
     }
 }

@@ -25,6 +25,19 @@ public sealed class RememberedStoresTests
     }
 
     [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public void No_start_or_the_same_start_does_not_lower_the_count(long start)
+    {
+        Assert.False(_stores.TryRecord(Member, new PositionRequest(At(start, 5), 1, default)));
+        Assert.Equal(At(1, 10), _stores.Of(Member).Remembered);
+    }
+
+    [Fact]
+    public void A_witness_that_has_lost_its_memory_records_any_start() =>
+        Assert.True(new RememberedStores().TryRecord(Member, new PositionRequest(At(2, 5), 1, default)));
+
+    [Theory]
     [InlineData(1, 11, 11)]
     [InlineData(1, 9, 10)]
     [InlineData(2, 11, 10)]
@@ -52,6 +65,8 @@ public sealed class RememberedStoresTests
         Assert.Equal($"{7:X16}{1:X16}{10:X16}05", Convert.ToHexString(answer.ToBytes()));
         Assert.Equal(answer, PositionAnswer.In(ReplyStatus.Ok, answer.ToBytes()));
         Assert.Null(PositionAnswer.In(ReplyStatus.Ok, [1, 2]));
+        Assert.Null(PositionAnswer.In(ReplyStatus.Failed, answer.ToBytes()));
+        Assert.Equal(0, new PositionAnswer(At(1, 10), HasRunSince: false).ToBytes()[^1]);
     }
 
     private static StorePosition At(long start, long count) => new(7, new StoreProgress(start, count));

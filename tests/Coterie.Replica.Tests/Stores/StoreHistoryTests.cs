@@ -50,6 +50,7 @@ public sealed class StoreHistoryTests
         var bytes = (new StoreHistory(3, [new StoreProgress(4, 5)]) { FoundOldBy = witness }).ToBytes();
         Assert.Equal($"{3:X16}{0xAB:X32}01{4:X16}{5:X16}", Convert.ToHexString(bytes));
         Assert.Equal(witness, StoreHistory.Read(bytes).FoundOldBy);
+        Assert.Null(StoreHistory.Read(History.ToBytes()).FoundOldBy);
         Assert.Throws<MalformedDataException>(() => StoreHistory.Read(bytes.AsSpan(..^1)));
     }
 }

@@ -1,0 +1,198 @@
+using Coterie.Cluster.Transport;
+using Coterie.Model.Ids;
+using Coterie.Model.Metadata.Ring;
+using Coterie.Model.Schema;
+using Coterie.Model.Time;
+using Coterie.Replica.Deletes;
+using static Coterie.Replica.Tests.ReplicaFixture;
+using static Coterie.Replica.Tests.TestRing;
+
+namespace Coterie.Replica.Tests.Deletes;
+
+/// <summary>Tests the state of deletes on a ring of four nodes. With all of them placed, this node lacks the tokens from 1 to 1,000.</summary>
+public sealed class MovedHorizonTests
+{
+    private static readonly Token Own = new(1_500);
+    private readonly ReplicaFixture _replica = new() { IsBootstrapped = true };
+
+    private HorizonIndex Index => _replica.Horizons.Index;
+
+    [Theory]
+    [InlineData(1_000, 2_000, 20, ReplyStatus.Ok)]
+    [InlineData(1_500, 4_000, 10, ReplyStatus.Ok)]
+    [InlineData(3_000, 4_000, 30, ReplyStatus.Ok)]
+    [InlineData(-5, 0, 30, ReplyStatus.Ok)]
+    [InlineData(500, 1_500, 0, ReplyStatus.Moved)]
+    public void A_span_of_tokens_is_judged_by_the_groups_that_it_overlaps(long after, long end, long horizon, ReplyStatus status)
+    {
+        _replica.Place(0, 1_000, 2_000, 3_000);
+        Learn(1_500, horizon: 20);
+        Learn(2_500, horizon: 10);
+        Learn(3_500, horizon: 30);
+
+        Assert.Equal(horizon, Index.HorizonOf(Table, new Token(after), new Token(end)).Milliseconds);
+        Assert.Equal(status, Index.AnswersReads(Table, new Token(after), new Token(end)));
+    }
+
+    [Fact]
+    public void A_range_includes_its_last_token()
+    {
+        Assert.True(Index.Keeps(Table, new Token(1_000)));
+        _replica.Place(0, 1_000, 2_000, 3_000);
+        Assert.Equal([true, false, false, true], new long[] { 0, 1, 1_000, 1_001 }.Select(token => Index.Keeps(Table, new Token(token))));
+        Assert.Equal(3, Index.StatesOf(Table).Count);
+    }
+
+    [Fact]
+    public async Task A_replica_that_stays_keeps_its_horizon_through_a_move_and_a_restart()
+    {
+        _replica.Place(0, 1_000, 2_000, null);
+        Learn(Own.Value, horizon: 20);
+        _replica.BeginMove(0, 1_000, 2_000, 3_000);
+        Assert.Equal((true, 20, (0, 0)), (Index.IsMoving(Table, Own), Index.HorizonOf(Table, Own).Milliseconds, Index.Receiving()));
+
+        await _replica.Horizons.SettleAsync();
+        await _replica.Horizons.SettleAsync();
+        Assert.Equal(20, _replica.Restarted().Index.HorizonOf(Table, Own).Milliseconds);
+    }
+
+    [Fact]
+    public async Task Settling_writes_only_what_has_moved()
+    {
+        _replica.Place(0, 1_000, 2_000, null);
+        _replica.WriterIsFull = true;
+        await _replica.Horizons.SettleAsync();
+
+        _replica.BeginMove(0, 1_000, 2_000, 3_000);
+        await Assert.ThrowsAsync<IOException>(_replica.Horizons.SettleAsync);
+        await _replica.Horizons.SettleAsync();
+    }
+
+    [Fact]
+    public async Task A_new_replica_is_ready_once_it_is_cleared_and_has_exchanged_in_the_current_step()
+    {
+        _replica.SetOptions(static options => options with { MaxTimeToLiveSeconds = 3_600 });
+        Join();
+        Assert.Equal((false, (3, 3)), (Index.Keeps(Table, Own), Index.Receiving()));
+        Assert.Empty(Index.StatesOf(Table));
+        Assert.Empty(Index.Timed());
+
+        await OpenAsync();
+        Assert.Equal((ReplyStatus.Failed, (3, 3), 3), (Index.AnswersReads(Table, Own), Index.Receiving(), Index.Timed().Count));
+
+        // These exchanges count although the node has only just started, since it has acknowledged no write in the range.
+        await _replica.ExchangeAsync(Own.Value, Second, Third);
+        Assert.Equal((ReplyStatus.Ok, (3, 2)), (Index.AnswersReads(Table, Own), Index.Receiving()));
+
+        _replica.Step(RingMove.Join);
+        Assert.Equal((ReplyStatus.Ok, (3, 3)), (Index.AnswersReads(Table, Own), Index.Receiving()));
+        await _replica.ExchangeAsync(Own.Value, Second, Third);
+        Assert.Equal((3, 2), Index.Receiving());
+    }
+
+    [Fact]
+    public void State_from_an_earlier_time_as_a_replica_does_not_open_a_range()
+    {
+        _replica.Place(0, 1_000, 2_000, null);
+        Learn(500, horizon: 20);
+        _replica.BeginMove(0, 1_000, 2_000, 3_000);
+        _replica.Step(RingMove.Join);
+        _replica.Step(RingMove.Finish);
+        _replica.BeginMove(700, 1_000, 2_000, 3_000);
+
+        Assert.Contains(Self, _replica.GroupAt(500).Joining);
+        Assert.False(Index.Keeps(Table, new Token(500)));
+    }
+
+    [Fact]
+    public void A_table_that_is_created_during_a_join_needs_no_copy()
+    {
+        Join();
+        Assert.Equal(ReplyStatus.Ok, Index.AnswersReads(_replica.AddTable(), Own));
+    }
+
+    [Fact]
+    public void Ranges_that_are_held_back_are_not_waited_for()
+    {
+        Join();
+        _replica.Commit(new HoldRangesBack(_replica.Current.Ring.Epoch, [Second]));
+        Assert.True(_replica.GroupAt(Own.Value).IsHeldBack);
+        Assert.InRange(Index.Receiving().All, 0, 2);
+    }
+
+    [Fact]
+    public async Task A_new_replica_whose_sources_are_all_gone_is_complete()
+    {
+        Join();
+        await OpenAsync();
+        _replica.Change(static metadata => metadata with { Ring = metadata.Ring with { Gone = [Second, Third, Fourth] } });
+        await _replica.Horizons.SettleAsync();
+        Assert.Equal(ReplyStatus.Ok, Index.AnswersReads(Table, Own));
+    }
+
+    [Theory]
+    [InlineData(true, ReplyStatus.Failed)]
+    [InlineData(false, ReplyStatus.Ok)]
+    public void A_state_that_is_lost_among_too_many_moves_counts_as_lost_writes(bool hadState, ReplyStatus status)
+    {
+        _replica.Place(0, 1_000, 2_000, null);
+        _replica.BeginMove(0, 1_000, 2_000, 3_000);
+        Learn(Own.Value, horizon: hadState ? 20 : 0);
+        for (var i = 0; i < Tenure.BeforeMax; i++)
+        {
+            _replica.Step(RingMove.Cancel);
+            _replica.BeginMove(0, 1_000, 2_000, 3_000);
+        }
+
+        Assert.Equal(status, Index.AnswersReads(Table, Own));
+    }
+
+    [Theory]
+    [InlineData("sole replica")]
+    [InlineData("no replica")]
+    public async Task Without_a_peer_to_compare_with_a_loss_also_concerns_tables_learned_later(string role)
+    {
+        _replica.ChangeKeyspace(keyspace => keyspace with { Replication = new SimpleStrategy(role == "sole replica" ? 1 : 3) });
+        _replica.Place(role == "sole replica" ? 0 : null, 1_000, 2_000, 3_000);
+        await _replica.Horizons.RecordDataLossAsync(1_000);
+        Assert.Equal(0, Index.Incomplete);
+
+        _replica.Place(0, 1_000, 2_000, 3_000);
+        Assert.Equal(ReplyStatus.Failed, Index.AnswersReads(_replica.AddTable(copies: 3), Own));
+    }
+
+    [Fact]
+    public async Task After_recovery_a_loss_still_concerns_the_older_tables_and_only_those()
+    {
+        var older = _replica.AddTable(copies: 1);
+        await _replica.Horizons.RecordDataLossAsync(1_000);
+        _replica.Time.Advance(TimeSpan.FromSeconds(5));
+        await _replica.ExchangeAsync(0, Second, Third);
+        var newer = _replica.AddTable();
+        Assert.Equal(0, Index.Incomplete);
+        _replica.AddTable();
+        Assert.Equal(0, Index.Incomplete);
+
+        var again = _replica.Restarted().Index;
+        Assert.Equal((1_000, 0), (again.IncarnationOf(older, new Token(0)), again.IncarnationOf(newer, new Token(0))));
+    }
+
+    private void Learn(long token, long horizon) =>
+        _replica.Horizons.Exchanges.Learn(Table, new Token(token), new CreationTime(horizon), Epoch.Zero);
+
+    private void Join()
+    {
+        _replica.Place(null, 1_000, 2_000, 3_000);
+        _replica.BeginMove(0, 1_000, 2_000, 3_000);
+    }
+
+    private async Task OpenAsync()
+    {
+        foreach (var entry in Index.All().Where(static entry => entry.IsMember))
+        {
+            await Index.OpenAsync(entry);
+        }
+
+        await _replica.Horizons.SettleAsync();
+    }
+}

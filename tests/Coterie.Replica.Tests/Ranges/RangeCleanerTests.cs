@@ -1,0 +1,160 @@
+using Coterie.Cluster.Ring.Moves;
+using Coterie.Cluster.Transport;
+using Coterie.Model.Feeds;
+using Coterie.Model.Formats;
+using Coterie.Model.Ids;
+using Coterie.Model.Metadata.Ring;
+using Coterie.Model.Wire;
+using Coterie.Replica.Feeds;
+using Coterie.Replica.Ranges;
+using Coterie.Replica.Tests.Merkle;
+using Coterie.Storage;
+using Coterie.Storage.Writer;
+using Microsoft.Extensions.Logging.Abstractions;
+using static Coterie.Replica.Tests.ReplicaFixture;
+using static Coterie.Replica.Tests.TestRing;
+
+namespace Coterie.Replica.Tests.Ranges;
+
+/// <summary>Tests which rows a node removes when ranges move, and what it reports. The cleaner's loop runs within the fake clock's steps.</summary>
+public sealed class RangeCleanerTests : IAsyncDisposable, IStorageWriter
+{
+    private static readonly Token Own = new(1_500);
+    private readonly ReplicaFixture _replica = new();
+    private readonly RangeCleaner _cleaner;
+
+    /// <summary>Queues a removal.</summary>
+    private Func<IPendingWrite, bool> _enqueue;
+    private int _removals;
+
+    public RangeCleanerTests()
+    {
+        _enqueue = ((IStorageWriter)_replica).TryEnqueue;
+        var pending = new PendingHandover(_replica.ClusterWith(down: []), _replica.Engine);
+        _cleaner = new RangeCleaner(
+            _replica, _replica.Horizons, static _ => { }, _replica.Engine, this, _replica.Time, pending, NullLogger<RangeCleaner>.Instance);
+        _cleaner.Start(_replica.Time, static error => Assert.Fail(error.ToString()));
+    }
+
+    [Fact]
+    public async Task Only_a_range_that_was_given_up_is_removed_and_only_when_the_move_has_ended()
+    {
+        _replica.Place(0, 1_000, 2_000, null);
+        await PutAsync(StorageArea.Data, RowAt(500), RowAt(1_500));
+        _replica.BeginMove(0, 1_000, 2_000, 3_000);
+        _replica.Step(RingMove.Join);
+        Clean();
+        Assert.Equal(0, _removals);
+
+        _replica.Step(RingMove.Finish);
+        Clean();
+        Assert.Equal((false, true, 1), (Has(StorageArea.Data, RowAt(500)), Has(StorageArea.Data, RowAt(1_500)), _removals));
+        Assert.False(_replica.Horizons.Index.Keeps(Table, new Token(500)));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_new_range_takes_no_writes_until_its_old_rows_are_removed(bool isRefused)
+    {
+        await PutAsync(StorageArea.Data, RowAt(Own.Value));
+        var working = _enqueue;
+        _enqueue = write =>
+        {
+            if (!isRefused)
+            {
+                write.Completed(WriteResult.Full);
+            }
+
+            return !isRefused;
+        };
+        Join();
+        Assert.False(_replica.Horizons.Index.Keeps(Table, Own));
+
+        _enqueue = working;
+        Clean();
+        Assert.Equal((true, false), (_replica.Horizons.Index.Keeps(Table, Own), Has(StorageArea.Data, RowAt(Own.Value))));
+    }
+
+    [Fact]
+    public async Task Paxos_state_is_removed_from_a_range_without_rows()
+    {
+        await _replica.Engine.RaiseFormatAsync(FormatLevel.Newest);
+        byte[] state = [.. "s"u8, .. RowAt(Own.Value)];
+        await PutAsync(StorageArea.Agreements, state);
+        Join();
+        Assert.Equal((false, 1), (Has(StorageArea.Agreements, state), _removals));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_departing_node_may_hold_a_feeds_pending_writes_until_it_has_cleaned_up(bool hasFeed)
+    {
+        _replica.SetOptions(options => options with { Feed = hasFeed ? new FeedOptions(true, 1, 60) { Id = new StorageId(20) } : null });
+        Assert.False(_cleaner.HoldsPendingWrites(Self));
+        _replica.Change(static metadata => metadata with { Ring = metadata.Ring with { Departing = [Self] } });
+        Assert.Equal(hasFeed, _cleaner.HoldsPendingWrites(Self));
+        Clean();
+        Assert.False(_cleaner.HoldsPendingWrites(Self));
+    }
+
+    [Fact]
+    public async Task A_new_replica_reports_what_the_next_step_still_waits_for()
+    {
+        var handler = new RingProgressHandler(_replica, _replica.Horizons.Index);
+        var requests = 0UL;
+        Join();
+        AssertReports(3, 3);
+
+        _replica.Step(RingMove.Join);
+        await _replica.ExchangeAsync(Own.Value, Second, Third, Fourth);
+        AssertReports(3, 3);
+        handler.PaxosIsHandedOver(_replica.Current.Ring.Epoch);
+        AssertReports(3, 2);
+
+        // Now the node receives nothing, and hints are all that it can hold a step up with.
+        _replica.Step(RingMove.Finish);
+        _replica.BeginMove(0, 1_000, 2_000, 3_000);
+        _replica.Step(RingMove.Join);
+        AssertReports(0, 0);
+        handler.KeepsForOthers = static () => true;
+        AssertReports(1, 1);
+
+        void AssertReports(int all, int unready)
+        {
+            handler.Handle(new Request(Second, Verb.RingProgress, [], long.MaxValue, new ReplyTo(_replica, ++requests)));
+            Assert.Equal(new RingProgress(_replica.Current.Ring.Epoch, all, unready).ToBytes(), _replica.LastBody);
+        }
+    }
+
+    public ValueTask DisposeAsync() => _cleaner.DisposeAsync();
+
+    public bool TryEnqueue(IPendingWrite write)
+    {
+        _removals++;
+        return _enqueue(write);
+    }
+
+    private static byte[] RowAt(long token) => TreeFixture.Key([1], new Token(token));
+
+    private void Clean() => _replica.Time.Advance(TimeSpan.FromSeconds(1));
+
+    private void Join()
+    {
+        _replica.Place(null, 1_000, 2_000, 3_000);
+        Clean();
+        _replica.BeginMove(0, 1_000, 2_000, 3_000);
+        Clean();
+    }
+
+    private async Task PutAsync(StorageArea area, params byte[][] keys)
+    {
+        var batch = new StorageBatch();
+        Array.ForEach(keys, key => batch.Put(area, key, TestData.Value(1, "x")));
+        await _replica.Engine.CommitAsync(batch);
+    }
+
+    private bool Has(StorageArea area, byte[] key) =>
+        _replica.Engine.Get(area, key, new System.Buffers.ArrayBufferWriter<byte>(), cachedOnly: false) == GetResult.Found;
+}
