@@ -75,9 +75,10 @@ internal static class Conditions
         _ => (test, value),
     };
 
-    private static bool IsLogical(ExpressionSyntax test) => test.Kind() is SyntaxKind.LogicalAndExpression or SyntaxKind.LogicalOrExpression;
+    private static bool IsLogical(ExpressionSyntax test) =>
+        test.Kind() is SyntaxKind.LogicalAndExpression or SyntaxKind.LogicalOrExpression;
 
-    /// <summary>Whether a variable is set only if the condition has this value. Forcing that value would leave the variable unset.</summary>
+    /// <summary>Whether a variable is set only if the condition has this value. Forcing that value would leave it unset.</summary>
     private static bool Assigns(ExpressionSyntax condition, bool value)
     {
         var variables = condition.DescendantNodes(static node => node is not AnonymousFunctionExpressionSyntax).Where(static node =>

@@ -9,7 +9,7 @@ internal sealed record GuardOptions
         coterie-guards reach PATH...    lists the branches that the swarm does not take
           --seeds A-B      its seeds (default 1-20)
 
-        coterie-guards mutate PATH...   disables each guard, and lists those that no test misses
+        coterie-guards mutate PATH...   disables each guard, and lists those that no test notices
           --tests NAMES    more tests than those of PATH's project, by the start of their full names, with commas
           --seconds S      try only so many CPU seconds of tests on one mutation (default: all tests in which its guard fires)
           --verbose        also list the mutations that were caught, and by which test
@@ -43,7 +43,8 @@ internal sealed record GuardOptions
         var options = arguments is ["reach" or "mutate", .. var rest]
             ? new GuardOptions { Mutates = arguments[0] == "mutate" }.With(rest)
             : throw new GuardsException(Usage);
-        var own = options.Paths.Select(static path => $"{path.Split('/')[1]}.Tests").Where(static name => Directory.Exists($"tests/{name}"));
+        var own = options.Paths.Select(static path => $"{path.Split('/')[1]}.Tests")
+            .Where(static name => Directory.Exists($"tests/{name}"));
         options = options with { Tests = [.. own.Union(options.Tests)] };
         return options.Paths.Count == 0 ? throw new GuardsException(Usage)
             : options is { Mutates: true, Tests: [] } ? throw new GuardsException("This project has no tests of its own: add --tests.")
@@ -64,7 +65,8 @@ internal sealed record GuardOptions
         _ => throw new GuardsException($"{arguments[0]}: not understood\n\n{Usage}"),
     };
 
-    private static int Positive(string text) => int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) && number > 0
-        ? number
-        : throw new GuardsException($"{text} is not a positive whole number.");
+    private static int Positive(string text) =>
+        int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) && number > 0
+            ? number
+            : throw new GuardsException($"{text} is not a positive whole number.");
 }

@@ -47,8 +47,8 @@ internal sealed class MutateCommand(GuardOptions options, ScratchCopy copy, Canc
             tests.AddRange(await runners[0].ListAsync(prefix));
         }
 
-        var all = await MapAsync(
-            runners, [.. tests.Distinct()], "tests recorded", static async (runner, test) => new Recorded(test, await runner.RecordAsync(test)));
+        var all = await MapAsync(runners, [.. tests.Distinct()], "tests recorded", static async (runner, test) =>
+            new Recorded(test, await runner.RecordAsync(test)));
         foreach (var (test, _) in all.Where(static one => one.Trial.Ending != Ending.Passed))
         {
             Console.WriteLine($"left out, since it does not pass without a mutation: {test.Name}");
@@ -72,12 +72,14 @@ internal sealed class MutateCommand(GuardOptions options, ScratchCopy copy, Canc
             }
         }
 
-        return new(guard, Fate.Survived, firing.Count == 0 ? "fires in no test" : $"passes {tried} of the {firing.Count} tests in which it fires");
+        var detail = firing.Count == 0 ? "fires in no test" : $"passes {tried} of the {firing.Count} tests in which it fires";
+        return new(guard, Fate.Survived, detail);
     }
 
     private int Report(Result[] results, List<string> stale)
     {
-        foreach (var (guard, fate, detail) in results.Where(one => one.Fate == Fate.Survived || (options.IsVerbose && one.Fate == Fate.Caught)))
+        var listed = results.Where(one => one.Fate == Fate.Survived || (options.IsVerbose && one.Fate == Fate.Caught));
+        foreach (var (guard, fate, detail) in listed)
         {
             Console.WriteLine($"{(fate == Fate.Caught ? "caught" : "survived")}: {guard}\n    {detail}");
         }

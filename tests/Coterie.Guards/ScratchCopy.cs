@@ -26,7 +26,9 @@ internal sealed class ScratchCopy
         foreach (var file in files.Where(File.Exists).Distinct().Order(StringComparer.Ordinal))
         {
             var isInstrumented = file.EndsWith(".cs", StringComparison.Ordinal) && Projects.Any(one => IsIn(file, $"src/Coterie.{one}/"));
-            var bytes = isInstrumented ? Encoding.UTF8.GetBytes(_instrumenter.Rewrite(file, File.ReadAllText(file))) : File.ReadAllBytes(file);
+            var bytes = isInstrumented
+                ? Encoding.UTF8.GetBytes(_instrumenter.Rewrite(file, File.ReadAllText(file)))
+                : File.ReadAllBytes(file);
             if (IsIn(file, "src/") || IsIn(file, "tests/Coterie.Simulator/"))
             {
                 hash.AppendData(bytes);
@@ -53,9 +55,10 @@ internal sealed class ScratchCopy
     public string Version { get; }
 
     /// <summary>Returns the branches in these folders and files.</summary>
-    public List<Branch> BranchesIn(IReadOnlyList<string> paths) => paths.FirstOrDefault(path => !Branches.Any(one => one.IsIn(path))) is { } bad
-        ? throw new GuardsException($"{bad} has no conditions, or is not in one of these projects of src: {string.Join(", ", Projects)}.")
-        : [.. Branches.Where(branch => paths.Any(branch.IsIn))];
+    public List<Branch> BranchesIn(IReadOnlyList<string> paths) =>
+        paths.FirstOrDefault(path => !Branches.Any(branch => branch.IsIn(path))) is { } bad
+            ? throw new GuardsException($"{bad} has no conditions, or is in none of these projects: {string.Join(", ", Projects)}.")
+            : [.. Branches.Where(branch => paths.Any(branch.IsIn))];
 
     /// <summary>Builds a project of tests/, and returns the path of its assembly.</summary>
     public static string Build(string project)
@@ -66,14 +69,18 @@ internal sealed class ScratchCopy
     }
 
     /// <summary>Returns a hash of the files that are named after a test class, which tells when its tests have to run again.</summary>
-    public static string VersionOf(string project, string className) => Convert.ToHexStringLower(SHA256.HashData(
-        [.. Directory.GetFiles($"{Tree}/tests/{project}", $"{className}.*", SearchOption.AllDirectories).Order().SelectMany(File.ReadAllBytes)]))[..8];
+    public static string VersionOf(string project, string className)
+    {
+        var files = Directory.GetFiles($"{Tree}/tests/{project}", $"{className}.*", SearchOption.AllDirectories);
+        return Convert.ToHexStringLower(SHA256.HashData([.. files.Order().SelectMany(File.ReadAllBytes)]))[..8];
+    }
 
     private static bool IsIn(string file, string folder) => file.StartsWith(folder, StringComparison.Ordinal);
 
     private static string Run(string program, string directory, params string[] arguments)
     {
-        using var process = Process.Start(new ProcessStartInfo(program, arguments) { WorkingDirectory = directory, RedirectStandardOutput = true })!;
+        var start = new ProcessStartInfo(program, arguments) { WorkingDirectory = directory, RedirectStandardOutput = true };
+        using var process = Process.Start(start)!;
         var output = process.StandardOutput.ReadToEnd();
         process.WaitForExit();
         return process.ExitCode == 0 ? output : throw new GuardsException($"This failed: {program} {string.Join(' ', arguments)}");

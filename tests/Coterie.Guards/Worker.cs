@@ -14,7 +14,7 @@ internal enum Ending
 /// <param name="Branches">The branches that conditions chose, in ascending order.</param>
 internal sealed record RunResult(Ending Ending, double Seconds, int[] Branches, List<string> Output);
 
-/// <summary>A process of the scratch copy that runs on request; see <see cref="StartupHook"/>. It is replaced if it hangs or dies.</summary>
+/// <summary>A process of the scratch copy that runs on request (<see cref="StartupHook"/>). It is replaced if it hangs.</summary>
 internal sealed class Worker(string assembly) : IDisposable
 {
     /// <summary>A run hangs if it uses next to no CPU for this long. Total time would not do, since the priority is the lowest.</summary>

@@ -1,5 +1,4 @@
 using Coterie.Cluster.Transport;
-using Coterie.Model.Feeds;
 using Coterie.Model.Mutations;
 using Coterie.Model.Pooling;
 using Coterie.Model.Reads;

@@ -12,7 +12,7 @@ using static Coterie.Replica.Tests.ReplicaFixture;
 
 namespace Coterie.Replica.Tests;
 
-/// <summary>Changes the members, tokens and tables of a <see cref="ReplicaFixture"/>. Tokens are given in the order of the members.</summary>
+/// <summary>Changes the members, tokens and tables of a <see cref="ReplicaFixture"/>. Tokens are in the order of the members.</summary>
 internal static class TestRing
 {
     public static readonly NodeId Fourth = new(new Guid(4, 0, 0, new byte[8]));
@@ -35,7 +35,8 @@ internal static class TestRing
         Members.Zip(tokens).Where(static one => one.Second is not null)
             .ToImmutableSortedDictionary(static one => one.First, static one => ImmutableArray.Create(new Token(one.Second!.Value)))));
 
-    public static void Step(this ReplicaFixture replica, RingMove move) => replica.Commit(new StepRingChange(replica.Current.Ring.Epoch, move));
+    public static void Step(this ReplicaFixture replica, RingMove move) =>
+        replica.Commit(new StepRingChange(replica.Current.Ring.Epoch, move));
 
     public static void Commit(this ReplicaFixture replica, MetadataChange change) => replica.Change(metadata =>
     {
@@ -55,7 +56,7 @@ internal static class TestRing
         var columns = metadata.Keyspaces["ks"].Tables["t"].Columns;
         var table = new TableSchema(keyspace.Name, $"t{id.Value}", Guid.Empty, id, columns, TableOptions.Default);
         keyspace = keyspace with { Tables = keyspace.Tables.Add(table.Name, table) };
-        replica.Change(_ => metadata with { NextStorageId = id.Value + 1, Keyspaces = metadata.Keyspaces.SetItem(keyspace.Name, keyspace) });
+        replica.Change(now => now with { NextStorageId = id.Value + 1, Keyspaces = now.Keyspaces.SetItem(keyspace.Name, keyspace) });
         return id;
     }
 

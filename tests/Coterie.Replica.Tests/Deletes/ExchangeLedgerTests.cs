@@ -51,8 +51,8 @@ public sealed class ExchangeLedgerTests
     }
 
     [Fact]
-    public Task Cuts_of_another_group_are_malformed() =>
-        Assert.ThrowsAsync<MalformedDataException>(() => Exchanges.BeginAsync(Table, _replica.Group, Second, Now, PairCuts.None(2), default));
+    public Task Cuts_of_another_group_are_malformed() => Assert.ThrowsAsync<MalformedDataException>(
+        () => Exchanges.BeginAsync(Table, _replica.Group, Second, Now, PairCuts.None(2), default));
 
     [Fact]
     public async Task An_exchange_that_a_reset_of_floors_overtakes_stores_nothing()
@@ -122,6 +122,7 @@ public sealed class ExchangeLedgerTests
     public async Task A_replica_is_complete_up_to_its_exchanges_or_a_later_timed_horizon(int maxTtl, int hoursAgo, bool isHorizon)
     {
         _replica.SetOptions(options => options with { MaxTimeToLiveSeconds = maxTtl });
+        Assert.Equal(default, Index.CompleteBefore(Table, Any));
         await _replica.ExchangeAsync(0, Second, Third);
         var horizon = new CreationTime(Now.Milliseconds - (hoursAgo * TimeSpan.MillisecondsPerHour));
         Exchanges.Learn(Table, Any, horizon, Epoch.Zero);

@@ -9,7 +9,7 @@ using static Coterie.Replica.Tests.TestRing;
 
 namespace Coterie.Replica.Tests.Deletes;
 
-/// <summary>Tests which members a table's sweeps are reported to wait for. The third and the fourth are down; the fourth is no replica.</summary>
+/// <summary>Tests which members a table's sweeps wait for. The third and the fourth are down, and the fourth is no replica.</summary>
 public sealed class HeldSweepsTests : SweepFixture
 {
     [Theory]

@@ -274,10 +274,14 @@ public sealed class HorizonsTests
     public async Task States_of_dead_tables_are_removed()
     {
         await RaiseHorizonAsync();
+        var before = _replica.Current;
         _replica.Truncate();
         await _replica.Horizons.ForgetDeadTablesAsync();
-        Assert.Equal(0, _replica.Restarted().Index.HorizonOf(Table, new Token(5)).Milliseconds);
         await Assert.ThrowsAsync<MalformedDataException>(() => _replica.Horizons.Exchanges.BeginAsync(Table, Group, Second, Now, null, default));
+
+        // Only metadata that has the table can show whether its state is still stored.
+        _replica.Change(_ => before);
+        Assert.Equal(0, _replica.Restarted().Index.HorizonOf(Table, new Token(5)).Milliseconds);
     }
 
     [Fact]

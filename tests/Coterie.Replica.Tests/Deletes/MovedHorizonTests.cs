@@ -9,7 +9,7 @@ using static Coterie.Replica.Tests.TestRing;
 
 namespace Coterie.Replica.Tests.Deletes;
 
-/// <summary>Tests the state of deletes on a ring of four nodes. With all of them placed, this node lacks the tokens from 1 to 1,000.</summary>
+/// <summary>Tests the state of deletes on a ring of four nodes. With all four placed, this node lacks the tokens 1 to 1,000.</summary>
 public sealed class MovedHorizonTests
 {
     private static readonly Token Own = new(1_500);

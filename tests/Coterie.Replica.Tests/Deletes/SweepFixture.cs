@@ -15,7 +15,7 @@ using static Coterie.Replica.Tests.ReplicaFixture;
 
 namespace Coterie.Replica.Tests.Deletes;
 
-/// <summary>A sweeper on the memory engine, with the real writer and real Merkle tree leaves. The horizon is at <see cref="Cut"/>.</summary>
+/// <summary>A sweeper on the memory engine, with the real writer and Merkle tree leaves. The horizon is at <see cref="Cut"/>.</summary>
 public abstract class SweepFixture : IAsyncLifetime, IStorageWriter
 {
     private protected static readonly CreationTime Cut = new DeletionRules(TimeSpan.FromDays(10), TimeSpan.FromMinutes(10)).CutOf(Now);

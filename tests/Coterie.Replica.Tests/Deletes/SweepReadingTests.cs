@@ -81,7 +81,8 @@ public sealed class SweepReadingTests : SweepFixture
     {
         const int Last = PartitionDeletions.RangesMax;
         await PutAsync("a", (EntryKey.Header.ToArray(), HasRanges()), (WideRangeKey(Last + 1), Deletion(5, Cut)));
-        await WriteAsync(Enumerable.Range(0, Last + 1).Select(static i => ((byte[])[.. Prefix("a"), .. WideRangeKey(i)], Deletion(5, Old))));
+        var prefix = Prefix("a");
+        await WriteAsync(Enumerable.Range(0, Last + 1).Select(i => ((byte[])[.. prefix, .. WideRangeKey(i)], Deletion(5, Old))));
         Assert.Equal([true, false, false], Shadowed(isSweep: true));
         Assert.Equal([true, true, true], Shadowed(isSweep: false));
 

@@ -41,7 +41,8 @@ public sealed class SweepWriteTests : SweepFixture
         await PutAsync("a", (RowKey(1), Tombstone(5, Old)), (RowKey(1), Live));
         _replica.Disk.IsCold = static () => true;
 
-        Assert.Equal(0, await SettleAsync(static batch => batch.Merge(StorageArea.Data, KeyOf(1), Tombstone(6, Old)), [new(KeyOf(1), Live)]));
+        var key = KeyOf(1);
+        Assert.Equal(0, await SettleAsync(batch => batch.Merge(StorageArea.Data, key, Tombstone(6, Old)), [new(key, Live)]));
 
         await SweepAllAsync();
         Assert.Equal(Live, Row("a", RowKey(1)));

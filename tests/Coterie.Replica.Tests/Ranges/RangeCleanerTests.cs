@@ -5,6 +5,7 @@ using Coterie.Model.Formats;
 using Coterie.Model.Ids;
 using Coterie.Model.Metadata.Ring;
 using Coterie.Model.Wire;
+using Coterie.Replica.Deletes;
 using Coterie.Replica.Feeds;
 using Coterie.Replica.Ranges;
 using Coterie.Replica.Tests.Merkle;
@@ -16,7 +17,7 @@ using static Coterie.Replica.Tests.TestRing;
 
 namespace Coterie.Replica.Tests.Ranges;
 
-/// <summary>Tests which rows a node removes when ranges move, and what it reports. The cleaner's loop runs within the fake clock's steps.</summary>
+/// <summary>Tests which rows a node removes when ranges move, and what it reports. The loop runs within the clock's steps.</summary>
 public sealed class RangeCleanerTests : IAsyncDisposable, IStorageWriter
 {
     private static readonly Token Own = new(1_500);
@@ -77,6 +78,31 @@ public sealed class RangeCleanerTests : IAsyncDisposable, IStorageWriter
     }
 
     [Fact]
+    public async Task A_range_is_opened_although_the_members_change_while_it_is_cleared()
+    {
+        await PutAsync(StorageArea.Data, RowAt(Own.Value));
+        var working = _enqueue;
+        _enqueue = write =>
+        {
+            _replica.Place(null, 1_000, 2_000, 3_000);
+            Assert.False(_replica.Horizons.Index.Keeps(Table, Own));
+            return working(write);
+        };
+        Join();
+        Clean();
+        Assert.True(_replica.Horizons.Index.Keeps(Table, Own));
+    }
+
+    [Fact]
+    public void No_state_is_stored_for_the_ranges_of_other_nodes()
+    {
+        Join();
+        var store = new HorizonStore(_replica.Engine, _replica);
+        store.Load();
+        Assert.Equal([true, true, true], store.States.Values.Select(static state => state.Nodes.Contains(Self)));
+    }
+
+    [Fact]
     public async Task Paxos_state_is_removed_from_a_range_without_rows()
     {
         await _replica.Engine.RaiseFormatAsync(FormatLevel.Newest);
@@ -93,7 +119,7 @@ public sealed class RangeCleanerTests : IAsyncDisposable, IStorageWriter
     {
         _replica.SetOptions(options => options with { Feed = hasFeed ? new FeedOptions(true, 1, 60) { Id = new StorageId(20) } : null });
         Assert.False(_cleaner.HoldsPendingWrites(Self));
-        _replica.Change(static metadata => metadata with { Ring = metadata.Ring with { Departing = [Self] } });
+        _replica.Change(static metadata => metadata with { Ring = metadata.Ring with { Epoch = new Epoch(1), Departing = [Self] } });
         Assert.Equal(hasFeed, _cleaner.HoldsPendingWrites(Self));
         Clean();
         Assert.False(_cleaner.HoldsPendingWrites(Self));
