@@ -10,7 +10,9 @@ namespace Coterie.Replica.Tests.Deletes;
 /// <summary>Tests what a sweep reads, how much at a time, and what it concludes about the rest.</summary>
 public sealed class SweepReadingTests : SweepFixture
 {
-    private LeafView Leaf => Assert.Single(_leaves.Survey.Unswept(KeyRange.Of(Table).Lower, KeyRange.Of(Table).Upper, long.MaxValue, 9));
+    private List<LeafView> Leaves => _leaves.Survey.Unswept(KeyRange.Of(Table).Lower, KeyRange.Of(Table).Upper, long.MaxValue, 1_000);
+
+    private LeafView Leaf => Assert.Single(Leaves);
 
     [Theory]
     [InlineData(18_000, 1, false)]
@@ -28,6 +30,8 @@ public sealed class SweepReadingTests : SweepFixture
             await HashAsync(DigestForm.Meaning);
         }
 
+        // A pass must end by itself, however many leaves it is given.
+        new LeafPass(_engine, _leaves, Cut).Read(KeyRange.Of(Table), Leaves);
         Assert.True(await SweepLeavesAsync());
 
         Assert.InRange(_engine.LongestScan, 1, rows - 1);
