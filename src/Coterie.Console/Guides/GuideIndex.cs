@@ -31,6 +31,6 @@ internal static class GuideIndex
         ("Operate it", ["guide/troubleshooting", "guide/operate", "guide/backups", "guide/repair", "guide/upgrade"]),
         ("See measurements", ["performance", "failover"]),
         ("Understand the code", ["ARCHITECTURE", "GLOSSARY", "decisions/README", "formats"]),
-        ("Change the code", ["HACKING", "simulation", "notices"]),
+        ("Change the code", ["HACKING", "simulation", "mutations", "notices"]),
     ];
 }
