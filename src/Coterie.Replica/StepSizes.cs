@@ -1,14 +1,14 @@
 namespace Coterie.Replica;
 
 /// <summary>
-/// How much a replica reads in one step of longer work. The sizes limit memory and the time for which a step holds a thread. No result
-/// may depend on them, and replicas need not have the same.
+/// How much a replica reads in one step of longer work. The sizes limit memory and the time for which a step holds a thread. Replicas
+/// need not have the same.
 /// </summary>
 public sealed record StepSizes
 {
     public static StepSizes Default { get; } = new();
 
-    /// <summary>The entries that a read scans for one page, whether they are live or not.</summary>
+    /// <summary>The entries that a read scans for one page, live or not. A condition's rows must fit in one.</summary>
     public int ReadEntries { get; init; } = Limits.PageScannedEntriesMax;
 
     /// <summary>The Merkle tree leaves that a sweep reads in one pass.</summary>

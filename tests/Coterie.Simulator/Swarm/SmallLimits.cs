@@ -12,9 +12,25 @@ internal static class SmallLimits
     /// <summary>The writes that a node queues at once when it begins to repair. A shorter queue would always be full.</summary>
     private const int BurstWrites = 16;
 
+    /// <summary>The most rows that a workload's condition reads. They must fit in one page.</summary>
+    private const int ConditionRows = 16;
+
+    /// <summary>The features that make no conditional writes, not even for a feed or a transaction.</summary>
+    private static readonly Feature[] WithoutConditions =
+    [
+        Feature.Quorum, Feature.WritesAtAll, Feature.WritesAtOne, Feature.WritesAtAny, Feature.LocalQuorum, Feature.EachQuorum,
+        Feature.ServerTimestamps, Feature.LoggedBatches, Feature.UnloggedBatches, Feature.Counters, Feature.Carts, Feature.Collections,
+        Feature.Rows, Feature.SweptRows, Feature.IndexedRows, Feature.ExpiringRows, Feature.MaxTtl, Feature.SchemaChanges,
+        Feature.TableChanges,
+    ];
+
     /// <summary>The number of rows, entries or requests that the limit allows. It does not depend on the plan's other limits.</summary>
-    public static int SizeOf(Limit limit, ulong seed) =>
-        new SeededRandom(seed, $"limit {limit}") is var random && random.Chance(0.4) ? 1 : random.Next(2, 17);
+    public static int SizeOf(Limit limit, ulong seed, IEnumerable<Feature> features)
+    {
+        var random = new SeededRandom(seed, $"limit {limit}");
+        var size = random.Chance(0.4) ? 1 : random.Next(2, 17);
+        return limit == Limit.ReadPage && features.Except(WithoutConditions).Any() ? size + ConditionRows : size;
+    }
 
     public static NodeOptions Apply(NodeOptions node, Limit limit, int size)
     {
