@@ -18,7 +18,7 @@ namespace Coterie.Cluster.Tests.Consensus;
 /// </remarks>
 /// <param name="replicas">The number of replicas.</param>
 /// <param name="attempts">The ballot number of each attempt. Even ballots have a prepare phase; odd (fast) ballots skip it.</param>
-internal sealed class PartitionModel(int replicas, params long[] attempts)
+internal sealed class PartitionModel(int replicas, params long[] attempts) : ExhaustiveSearch<string>
 {
     private const char Asking = '\0';
     private const char Accepting = '\u0001';
@@ -31,9 +31,6 @@ internal sealed class PartitionModel(int replicas, params long[] attempts)
     private readonly Numbered<Proposal> _proposals = new(TestProposals.New(0, 1, 0));
     private readonly Dictionary<(int, int, char), (char State, bool IsGranted)> _steps = [];
     private readonly Dictionary<string, string?> _judged = [];
-
-    /// <summary>True while building the trace of a violation. Steps are described only then, because there are millions.</summary>
-    private bool _isTracing;
 
     /// <summary>
     /// Whether one replica may lose its store, once. It rejoins after it has the rows and Paxos state of all other replicas, and every
@@ -50,61 +47,16 @@ internal sealed class PartitionModel(int replicas, params long[] attempts)
     /// <summary>Whether to check that proposers learn the true outcome of their earlier proposals.</summary>
     public bool AsksForFates { get; init; } = true;
 
-    /// <summary>The number of states explored.</summary>
-    public int Count { get; private set; }
-
     private int Majority => (replicas / 2) + 1;
 
     private int Lost => 2 * replicas;
 
-    /// <summary>Returns the first violation with the steps that led to it, or null if there is none.</summary>
-    public string? FindViolation(int statesMax)
-    {
-        var start = new string('\0', At(attempts.Length));
-        var origins = new Dictionary<string, string> { [start] = "" };
-        var queue = new Queue<string>([start]);
-        while (queue.TryDequeue(out var state))
-        {
-            Count++;
-            if (Judge(state) is { } wrong)
-            {
-                return $"{wrong}\n{Trace(origins, state)}";
-            }
+    protected override string Start() => new('\0', At(attempts.Length));
 
-            foreach (var (next, _, mistake) in Steps(state))
-            {
-                if (next != state && origins.TryAdd(next, state))
-                {
-                    queue.Enqueue(next);
-                }
+    protected override IEnumerable<Successor> Next(string state) =>
+        Steps(state).Select(static step => new Successor(step.Step, step.Next, step.Mistake));
 
-                if (mistake is not null)
-                {
-                    return $"{mistake}\n{Trace(origins, next)}";
-                }
-            }
-
-            if (origins.Count > statesMax)
-            {
-                return $"more than {statesMax} states";
-            }
-        }
-
-        return null;
-    }
-
-    private string Trace(Dictionary<string, string> origins, string state)
-    {
-        _isTracing = true;
-        var steps = new List<string>();
-        for (; origins[state] is { Length: > 0 } before; state = before)
-        {
-            steps.Add(Steps(before).First(step => step.Next == state).Step);
-        }
-
-        steps.Reverse();
-        return string.Join('\n', steps);
-    }
+    protected override string? Wrong(string state) => Judge(state);
 
     /// <summary>
     /// The offset of an attempt's fields in the state string. They are: phase, proposal, acceptors and writes read; then each replica's reply; then
@@ -136,7 +88,7 @@ internal sealed class PartitionModel(int replicas, params long[] attempts)
 
             if (LosesStore && state[Lost] == '\0')
             {
-                yield return (Lose(state, slot), _isTracing ? $"replica {slot} loses its store, and gets back the rows of the others" : "", null);
+                yield return (Lose(state, slot), IsTracing ? $"replica {slot} loses its store, and gets back the rows of the others" : "", null);
             }
         }
     }
@@ -178,7 +130,7 @@ internal sealed class PartitionModel(int replicas, params long[] attempts)
         next[At(attempt) + 4 + slot] = (char)(1 + (after * 2) + (isGranted ? 1 : 0));
         next[At(attempt) + 4 + replicas + slot] = state[replicas + slot];
         var mistake = Conclude(next, attempt);
-        return (new string(next), _isTracing ? $"replica {slot} is asked for ballot {ballot.Round}, and {(isGranted ? "answers" : "refuses")}" : "", mistake);
+        return (new string(next), IsTracing ? $"replica {slot} is asked for ballot {ballot.Round}, and {(isGranted ? "answers" : "refuses")}" : "", mistake);
     }
 
     /// <summary>Starts an attempt with a fast ballot, which reads from a single replica instead of running the prepare phase.</summary>
@@ -187,7 +139,7 @@ internal sealed class PartitionModel(int replicas, params long[] attempts)
         var (at, seen) = (At(attempt), _states[state[slot]]);
         var proposal = _proposals.NumberOf(TestProposals.New(seen.CommittedStamp, Math.Max(seen.CommittedStamp, BallotOf(attempt).Round) + 1, attempt + 1));
         var next = seen.HasPending ? With(state, (at, Over)) : With(state, (at, Accepting), (at + 1, proposal), (at + 3, state[replicas + slot]));
-        return (next, _isTracing ? $"replica {slot} alone is asked for ballot {BallotOf(attempt).Round}" : "", null);
+        return (next, IsTracing ? $"replica {slot} alone is asked for ballot {BallotOf(attempt).Round}" : "", null);
     }
 
     /// <summary>Applies the proposer's decision on the replies so far. Returns a violation, or null.</summary>
@@ -254,7 +206,7 @@ internal sealed class PartitionModel(int replicas, params long[] attempts)
         var proposal = _proposals[state[at + 1]];
         var (after, isGranted) = Step(1 + state[at + 1], attempt, state, slot, was => was.Accept(ballot, proposal));
         var next = With(state, (slot, after), (at + 2, (char)(state[at + 2] | (isGranted ? 1 << slot : 0))));
-        return (next, _isTracing ? $"replica {slot} accepts {Name(proposal)} in ballot {ballot.Round}" : "", null);
+        return (next, IsTracing ? $"replica {slot} accepts {Name(proposal)} in ballot {ballot.Round}" : "", null);
     }
 
     private (string, string, string?) Settle(string state, int attempt, int slot)
@@ -270,7 +222,7 @@ internal sealed class PartitionModel(int replicas, params long[] attempts)
         // The commit of a proposal that all replicas accepted carries only its id. A replica that no longer holds the proposal cannot apply its write.
         var rows = replicas + slot;
         var learned = isFast && _states[state[slot]].Pending?.Id != proposal.Id ? 0 : BitOf(proposal);
-        return (With(state, (slot, result.State), (rows, (char)(state[rows] | learned))), _isTracing ? $"replica {slot} learns that {Name(proposal)} is decided" : "", null);
+        return (With(state, (slot, result.State), (rows, (char)(state[rows] | learned))), IsTracing ? $"replica {slot} learns that {Name(proposal)} is decided" : "", null);
     }
 
     /// <summary>Returns the first violation in a state, or null if there is none.</summary>

@@ -33,7 +33,7 @@ public sealed class PartitionModelTests
     private static void MustHold(PartitionModel model)
     {
         var wrong = model.FindViolation(StatesMax);
-        TestContext.Current.TestOutputHelper?.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{model.Count} states"));
+        TestContext.Current.TestOutputHelper?.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{model.States.Count} states"));
         Assert.True(wrong is null, wrong);
     }
 }

@@ -97,11 +97,11 @@ public sealed class DeleteSearchTests(ITestOutputHelper output)
     [MemberData(nameof(SceneNames))]
     public void Deleted_data_is_never_resurrected(string name)
     {
-        var search = new Search(Scenes.Single(scene => scene.Name == name), Rule.None, StatesMax);
-        var wrong = search.Run();
-        output.WriteLine($"{search.States} states");
+        var search = new Search(Scenes.Single(scene => scene.Name == name), Rule.None);
+        var wrong = search.FindViolation(StatesMax);
+        output.WriteLine($"{search.States.Count} states");
         Assert.True(wrong is null, wrong);
-        Assert.True(search.States > 1_000);
+        Assert.True(search.States.Count > 1_000);
     }
 
     [Theory]
@@ -109,10 +109,10 @@ public sealed class DeleteSearchTests(ITestOutputHelper output)
     [MemberData(nameof(Rules))]
     public void Omitting_any_rule_causes_a_violation(Rule rule, string name)
     {
-        var search = new Search(Scenes.Single(scene => scene.Name == name), rule, StatesMax);
-        var wrong = search.Run();
-        output.WriteLine($"{search.States} states");
-        Assert.False(wrong is null, $"{rule} can be left out, and nothing goes wrong in {search.States} states");
+        var search = new Search(Scenes.Single(scene => scene.Name == name), rule);
+        var wrong = search.FindViolation(StatesMax);
+        output.WriteLine($"{search.States.Count} states");
+        Assert.False(wrong is null, $"{rule} can be left out, and nothing goes wrong in {search.States.Count} states");
     }
 
     [Fact]
