@@ -334,6 +334,12 @@ public sealed class CoterieNode : IAsyncDisposable
             var deletes = ReplicaRuntime.LoadDeletes(_context, cluster);
             await _losses.RecordLostWritesAsync(deletes);
             var replica = _replica = new ReplicaRuntime(_context, cluster, deletes);
+            if (replica.RecoversPaxosState)
+            {
+                // An old store has ceilings, but must take no write with a node's timestamp until it has fetched its peers'.
+                _context.Stamps.MarkOutdated();
+            }
+
             try
             {
                 await cluster.JoinAsync(cancellationToken);

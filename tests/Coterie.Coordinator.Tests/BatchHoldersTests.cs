@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Net;
 using Coterie.Coordinator.Batches;
 using Coterie.Model.Ids;
+using Coterie.Model.Messages;
 using Coterie.Model.Metadata;
 
 namespace Coterie.Coordinator.Tests;
@@ -25,6 +26,16 @@ public sealed class BatchHoldersTests
     [Fact]
     public void A_batch_is_handed_over_to_a_machine_without_its_other_copy() =>
         Assert.Equal([Id(5), Id(6), Id(1), Id(4), Id(3)], BatchHolders.Heirs(Metadata, Id(2), _ => true, [Id(2), Id(3)]));
+
+    [Fact]
+    public void A_batch_that_is_handed_back_has_a_new_id_and_a_repeated_handover_the_same()
+    {
+        var batch = new BatchRecord(new TestIds().NextGuid(), [Id(1)], []);
+        var given = BatchHolders.HandedOver(batch, Id(1), Id(2));
+
+        Assert.Distinct([batch.Id, given.Id, BatchHolders.HandedOver(given, Id(2), Id(1)).Id]);
+        Assert.Equal(given.Id, BatchHolders.HandedOver(batch, Id(1), Id(2)).Id);
+    }
 
     private static NodeId Id(int number) => new(new Guid(number, 0, 0, new byte[8]));
 

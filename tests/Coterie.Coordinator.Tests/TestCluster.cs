@@ -93,6 +93,9 @@ internal sealed class TestCluster : IMetadataView, ILiveness, IMessenger
     /// <summary>Requests that were sent, as verb and node number.</summary>
     public List<(Verb Verb, int Node, bool Digest)> Sent { get; } = [];
 
+    /// <summary>The requests that named the epoch by which they were routed. The others would carry the sender's latest epoch.</summary>
+    public List<(Verb Verb, Epoch Placed)> Routed { get; } = [];
+
     /// <summary>The node number that handlers see as the sender.</summary>
     public int From { get; set; }
 
@@ -151,6 +154,8 @@ internal sealed class TestCluster : IMetadataView, ILiveness, IMessenger
         Troubles.Remove(node);
         LivenessChanged?.Invoke(TestReplicas.Node(node), true);
     }
+
+    public void AdvanceEpoch() => Current = Current with { Epoch = Current.Epoch.Next };
 
     public void SetFormat(FormatLevel level) => Current = Current with { FormatLevel = level };
 
@@ -305,6 +310,16 @@ internal sealed class TestCluster : IMetadataView, ILiveness, IMessenger
                 sink.OnReply(slot, StatusOf(trouble), []);
                 break;
         }
+    }
+
+    public void Send(NodeId target, Verb verb, ReadOnlySpan<byte> body, TimeSpan timeout, IReplySink sink, int slot, Epoch placed)
+    {
+        lock (Sent)
+        {
+            Routed.Add((verb, placed));
+        }
+
+        Send(target, verb, body, timeout, sink, slot);
     }
 
     public void SendTo(IPEndPoint target, Verb verb, ReadOnlySpan<byte> body, TimeSpan timeout, IReplySink sink, int slot) => throw new NotSupportedException();

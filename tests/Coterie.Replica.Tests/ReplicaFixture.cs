@@ -202,10 +202,10 @@ internal sealed class ReplicaFixture : IMetadataView, IReplyChannel, IStorageWri
     }
 
     /// <summary>Returns the reply status, or null if there is no reply yet.</summary>
-    public ReplyStatus? Mutate(byte[] body, Verb verb = Verb.Mutate)
+    public ReplyStatus? Mutate(byte[] body, Verb verb = Verb.Mutate, Epoch placed = default)
     {
         _reply = null;
-        _mutations.Handle(new Request(Peer, verb, body, long.MaxValue, new ReplyTo(this, ++_requests)));
+        _mutations.Handle(new Request(Peer, verb, body, long.MaxValue, new ReplyTo(this, ++_requests), placed));
         return _reply?.Status;
     }
 

@@ -74,6 +74,14 @@ public sealed record ReplicaGroup(ImmutableArray<NodeId> Nodes, ImmutableArray<T
         return sources.Count - missing.Length >= needed ? [] : missing;
     }
 
+    /// <summary>Whether a comparison of a node with a replica that lacks writes is not to count until that replica is refilled.</summary>
+    /// <remarks>
+    /// A new replica compares with only a majority, which has every acknowledged write only if none of its members has lost one. This wait
+    /// cannot form a cycle, because a refill needs no new replica.
+    /// </remarks>
+    public bool AwaitsRefill(NodeId node, NodeId incomplete) =>
+        Joining.Contains(node) && !Joining.Contains(incomplete) && !Missing(incomplete, []).IsEmpty;
+
     /// <param name="gone">The nodes that are permanently lost.</param>
     internal static ImmutableArray<ReplicaGroup> Of(IReadOnlyList<PlacedRange> ranges, ImmutableSortedSet<NodeId> gone)
     {

@@ -1,3 +1,5 @@
+using System.IO.Hashing;
+using Coterie.Model.Messages;
 using Coterie.Model.Metadata;
 
 namespace Coterie.Coordinator.Batches;
@@ -45,6 +47,17 @@ internal static class BatchHolders
         var taken = holders.Where(holder => holder != self).Select(holder => metadata.Nodes.GetValueOrDefault(holder)?.Machine).ToList();
         return HandoverTargets(metadata, self, isAlive).OrderBy(node => (holders.Contains(node), taken.Contains(metadata.Nodes[node].Machine)));
     }
+
+    /// <summary>The record that the heir stores in place of this node's.</summary>
+    /// <remarks>
+    /// It has another id, because the heir may hand it back before this node has deleted its own, which would then delete both. The id is
+    /// derived from the old one, so that a repeated attempt adds no second copy.
+    /// </remarks>
+    public static BatchRecord HandedOver(BatchRecord batch, NodeId self, NodeId heir) => batch with
+    {
+        Id = new Guid(XxHash128.Hash([.. batch.Id.ToByteArray(), .. self.Value.ToByteArray()])),
+        Holders = [.. batch.Holders.Where(holder => holder != self && holder != heir).Take(1), heir],
+    };
 
     private static int Distance(NodeInfo? own, NodeInfo other) =>
         own is null || !string.Equals(own.Datacenter, other.Datacenter, StringComparison.Ordinal) ? 2

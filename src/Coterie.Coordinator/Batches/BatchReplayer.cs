@@ -135,7 +135,7 @@ public sealed class BatchReplayer(
     {
         foreach (var heir in BatchHolders.Heirs(cluster.Metadata.Current, cluster.Self, cluster.Liveness.IsAlive, batch.Holders))
         {
-            var given = batch with { Holders = [.. batch.Holders.Where(holder => holder != cluster.Self && holder != heir).Take(1), heir] };
+            var given = BatchHolders.HandedOver(batch, cluster.Self, heir);
             if ((await cluster.Messenger.AskAsync(heir, Verb.BatchStore, given.ToBytes(), ReplyTimeout, CancellationToken.None)).Status == ReplyStatus.Ok)
             {
                 return (await cluster.Messenger.AskAsync(
@@ -194,12 +194,13 @@ public sealed class BatchReplayer(
             return BatchReplayOutcome.Empty;
         }
 
+        var placed = cluster.Maps.Metadata.Epoch;
         var replicas = cluster.Maps.For(keyspace)?.LookupForWrite(token) ?? ReplicaSet.Empty;
         var mayBeDeferred = MayBeDeferred(new MutationReader(mutation.Span).Table);
         var under = new Task<ReplicaReplayResult>[replicas.Count];
         for (var slot = 0; slot < under.Length; slot++)
         {
-            under[slot] = ReplayToAsync(replicas.Nodes[slot], mutation, mayHint: !mayBeDeferred);
+            under[slot] = ReplayToAsync(replicas.Nodes[slot], placed, mutation, mayHint: !mayBeDeferred);
         }
 
         var ends = new ReplicaReplayResult[under.Length];
@@ -243,12 +244,13 @@ public sealed class BatchReplayer(
         return (_tables.KeyspaceOf(reader.Table)?.Name, reader.Token, reader.Created.Milliseconds);
     }
 
-    private async Task<ReplicaReplayResult> ReplayToAsync(NodeId replica, ReadOnlyMemory<byte> mutation, bool mayHint)
+    private async Task<ReplicaReplayResult> ReplayToAsync(NodeId replica, Epoch placed, ReadOnlyMemory<byte> mutation, bool mayHint)
     {
         var status = ReplyStatus.Unreachable;
         if (cluster.Liveness.IsAlive(replica))
         {
-            (_, status, _) = await cluster.Messenger.AskAsync(replica, Verb.Replay, mutation.Span, ReplyTimeout, CancellationToken.None);
+            (_, status, _) = await cluster.Messenger.AskAsync(
+                replica, Verb.Replay, mutation.Span, ReplyTimeout, placed, CancellationToken.None);
         }
 
         return status switch

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using Coterie.Cluster;
-using Coterie.Cluster.Ring;
 using Coterie.Cluster.Transport;
 using Coterie.Model.Keys;
 using Coterie.Model.Messages;
@@ -194,14 +193,15 @@ public sealed class HintReplayer : BackgroundLoop
             return (await HandleEmptyChunkAsync(target, progress, chunk.IsDamaged), 0);
         }
 
-        var (hints, mutations) = Examine(target, chunk);
-        if (!await TryForwardAsync(target, hints, mutations))
+        var placed = _cluster.Maps.Metadata.Epoch;
+        var (hints, mutations, copies) = Examine(target, chunk);
+        if (!await TryForwardAsync(mutations, copies))
         {
             return (ChunkEnd.Troubled, 0);
         }
 
         progress.Core.Begin(hints, _cluster.Distances.Overlap(_cluster.Self, target));
-        var operation = new ReplayOperation(_cluster, target, progress.Core, mutations, _hints.Counters, ReplyTimeout);
+        var operation = new ReplayOperation(_cluster, target, placed, progress.Core, mutations, _hints.Counters, ReplyTimeout);
         await operation.RunAsync();
         var end = progress.Core.End(out var refused);
         _hints.Counters.HintDropped(HintDrop.Refused, refused);
@@ -217,16 +217,11 @@ public sealed class HintReplayer : BackgroundLoop
     }
 
     /// <summary>Copies hints for moved or moving rows to the new replicas before deletion: at ANY, a hint may be the only copy.</summary>
-    private async Task<bool> TryForwardAsync(NodeId target, ReplayHint[] hints, ReadOnlyMemory<byte>[] mutations)
+    private async Task<bool> TryForwardAsync(ReadOnlyMemory<byte>[] mutations, ImmutableArray<NodeId>[] copies)
     {
-        for (var i = 0; i < hints.Length; i++)
+        for (var i = 0; i < mutations.Length; i++)
         {
-            foreach (var replica in hints[i].Drop switch
-            {
-                HintDrop.Moved => ReplicasOf(new MutationReader(mutations[i].Span)).Nodes,
-                null => SuccessorsOf(target, new MutationReader(mutations[i].Span)),
-                _ => [],
-            })
+            foreach (var replica in copies[i])
             {
                 if (!await AwaitedHint.StoreAsync(_hints, replica, mutations[i]))
                 {
@@ -238,24 +233,16 @@ public sealed class HintReplayer : BackgroundLoop
         return true;
     }
 
-    /// <summary>The replicas that will replace the target for this row. They need the hint, as they may have finished copying from the target.</summary>
-    private ImmutableArray<NodeId> SuccessorsOf(NodeId target, in MutationReader mutation) =>
-        _tables.KeyspaceOf(mutation.Table) is { } keyspace && _cluster.Maps.For(keyspace.Name) is { } map
-            && map.IsMoving(mutation.Token) && map.GroupOf(mutation.Token) is { } group && group.Leaving.Contains(target)
-            ? group.Joining
-            : [];
-
-    private ReplicaSet ReplicasOf(in MutationReader mutation) =>
-        _tables.KeyspaceOf(mutation.Table) is { } keyspace ? _cluster.Maps.For(keyspace.Name)?.LookupForWrite(mutation.Token) ?? ReplicaSet.Empty : ReplicaSet.Empty;
-
     /// <summary>Decodes a chunk. Marks hints to be dropped if they are damaged or too old, their table is gone, or the row moved.</summary>
-    private (ReplayHint[] Hints, ReadOnlyMemory<byte>[] Mutations) Examine(NodeId target, HintChunk chunk)
+    private (ReplayHint[] Hints, ReadOnlyMemory<byte>[] Mutations, ImmutableArray<NodeId>[] Copies) Examine(NodeId target, HintChunk chunk)
     {
         var hints = new ReplayHint[chunk.Hints.Count];
         var mutations = new ReadOnlyMemory<byte>[hints.Length];
+        var copies = new ImmutableArray<NodeId>[hints.Length];
         for (var i = 0; i < hints.Length; i++)
         {
             var stored = chunk.Hints[i];
+            HintRoute? route = null;
             long formed = 0;
             HintDrop? drop;
             try
@@ -263,9 +250,9 @@ public sealed class HintReplayer : BackgroundLoop
                 var mutation = new MutationReader(HintRecord.MutationOf(stored.Record.Span));
                 formed = mutation.Created.Milliseconds;
                 mutations[i] = stored.Record[1..];
-                drop = _tables.KeyspaceOf(mutation.Table) is null ? HintDrop.Stale
+                drop = _tables.KeyspaceOf(mutation.Table) is not { } keyspace ? HintDrop.Stale
                     : _hints.IsTooOld(formed) ? HintDrop.Window
-                    : !ReplicasOf(mutation).Contains(target) ? HintDrop.Moved
+                    : (route = HintRoute.Of(_cluster.Maps.For(keyspace.Name), target, mutation.Token)).Value.HasMoved ? HintDrop.Moved
                     : null;
             }
             catch (MalformedDataException exception)
@@ -275,9 +262,10 @@ public sealed class HintReplayer : BackgroundLoop
             }
 
             hints[i] = new ReplayHint(stored.Sequence, HintKey.HintBytes + stored.Record.Length, formed, drop);
+            copies[i] = route?.Copies ?? [];
         }
 
-        return (hints, mutations);
+        return (hints, mutations, copies);
     }
 
     private async Task<bool> ForgetAsync(NodeId target, Progress progress, ReplayEnd end, ReplayHint[] hints)

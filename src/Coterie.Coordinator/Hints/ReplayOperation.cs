@@ -6,9 +6,10 @@ using Coterie.Model.Threading;
 namespace Coterie.Coordinator.Hints;
 
 /// <summary>Sends one chunk of hints to one replica as <see cref="ReplayCore"/> directs, and completes after the last reply.</summary>
+/// <param name="placed">The epoch by which the hints were routed.</param>
 internal sealed class ReplayOperation(
-    ClusterContext cluster, NodeId target, ReplayCore core, IReadOnlyList<ReadOnlyMemory<byte>> mutations, HintCounters counters,
-    TimeSpan timeout) : IReplySink
+    ClusterContext cluster, NodeId target, Epoch placed, ReplayCore core, IReadOnlyList<ReadOnlyMemory<byte>> mutations,
+    HintCounters counters, TimeSpan timeout) : IReplySink
 {
     private readonly TrackedLock _lock = new();
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -70,7 +71,7 @@ internal sealed class ReplayOperation(
         while (TakeNext(out var index))
         {
             Interlocked.Add(ref _sentBytes, mutations[index].Length);
-            cluster.Messenger.Send(target, Verb.Replay, mutations[index].Span, timeout, this, index);
+            cluster.Messenger.Send(target, Verb.Replay, mutations[index].Span, timeout, this, index, placed);
         }
     }
 

@@ -2,6 +2,7 @@ using Coterie.Cluster;
 using Coterie.Cluster.Ring;
 using Coterie.Coordinator.Batches;
 using Coterie.Coordinator.Hints;
+using Coterie.Model.Metadata;
 using Coterie.Model.Metadata.Ring;
 using Coterie.Model.Time;
 
@@ -47,6 +48,11 @@ public sealed class Departure(
         }
     }
 
+    /// <summary>The gate closes once drivers have had time to notice that the node is gone, and opens if the leave is cancelled.</summary>
+    /// <param name="isUnlisted">Whether drivers got this node's REMOVED_NODE event some seconds ago, or never knew the node.</param>
+    internal static bool IsGateClosed(ClusterMetadata current, NodeId self, bool wasClosed, bool isUnlisted) =>
+        current.Ring.Departing.Contains(self) ? wasClosed || isUnlisted : wasClosed && !current.Nodes.ContainsKey(self);
+
     protected override async Task RunAsync()
     {
         while (true)
@@ -64,22 +70,13 @@ public sealed class Departure(
         }
     }
 
-    /// <summary>
-    /// Closes the gate some seconds after drivers got this node's REMOVED_NODE event, and opens it if the leave is cancelled.
-    /// Only this loop opens it, so the node accepts nothing between the handover and the outcome of its proposal.
-    /// </summary>
+    /// <summary>Only this loop opens the gate, so the node accepts nothing between the handover and the outcome of its proposal.</summary>
     private void UpdateGate()
     {
         var current = cluster.Metadata.Current;
-        if (current.Ring.Departing.Contains(cluster.Self))
-        {
-            cluster.Gate.IsClosed |= _listedAt is not { } listed || cluster.Time.GetElapsedTime(listed) > options.MaxWait + Interval;
-        }
-        else if (current.Nodes.TryGetValue(cluster.Self, out var own))
-        {
-            cluster.Gate.IsClosed = false;
-            _listedAt = own.Tokens.IsEmpty ? _listedAt : cluster.Time.GetTimestamp();
-        }
+        var isUnlisted = _listedAt is not { } listed || cluster.Time.GetElapsedTime(listed) > options.MaxWait + Interval;
+        cluster.Gate.IsClosed = IsGateClosed(current, cluster.Self, cluster.Gate.IsClosed, isUnlisted);
+        _listedAt = current.Nodes.GetValueOrDefault(cluster.Self) is { Tokens.IsEmpty: false } ? cluster.Time.GetTimestamp() : _listedAt;
     }
 
     /// <summary>While the node leaves, hands over the hints for replicas that are down. The replay delivers the rest.</summary>

@@ -139,8 +139,10 @@ internal sealed class ExchangeSession(
             throw new ExchangeFailedException("It fetches the rows for both, and does not have all of them yet.") { IsPeerAhead = true };
         }
 
+        var isTooSoon = agreed.IsTooSoon || theirs.IsTooSoon
+            || (theirs.IsIncomplete && group.AwaitsRefill(driver, peer)) || (agreed.IsIncomplete && group.AwaitsRefill(peer, driver));
         return agreed.IsSwept && theirs.IsSwept
-            ? agreed with { IsIncomplete = agreed.IsIncomplete || theirs.IsIncomplete, IsTooSoon = agreed.IsTooSoon || theirs.IsTooSoon }
+            ? agreed with { IsIncomplete = agreed.IsIncomplete || theirs.IsIncomplete, IsTooSoon = isTooSoon }
             : throw new ExchangeFailedException("Deletions are being swept; the exchange begins again after that.");
     }
 

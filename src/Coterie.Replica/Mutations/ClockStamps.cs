@@ -34,7 +34,7 @@ public sealed class ClockStamps(LocalState state)
     private int _pruneAt = 64;
     private volatile bool _isKnown;
 
-    /// <summary>False for a new or lost store, until <see cref="Learn"/> supplies the other nodes' ceiling. Thread-safe.</summary>
+    /// <summary>False for a new, lost or old store, until <see cref="Learn"/> supplies the other nodes' ceiling. Thread-safe.</summary>
     public bool AreKnown => _isKnown;
 
     /// <summary>The ceiling that all tables share, which heartbeats carry. Thread-safe.</summary>
@@ -57,6 +57,9 @@ public sealed class ClockStamps(LocalState state)
             _tables[table] = new StampCeiling(own);
         }
     }
+
+    /// <summary>Makes the ceilings unknown until <see cref="Learn"/>, because the store is lost or has gone back.</summary>
+    public void MarkOutdated() => _isKnown = false;
 
     /// <summary>Adopts the other nodes' shared ceiling. Called once, before the first write with a node's timestamp.</summary>
     public void Learn(WriteTimestamp ceiling)

@@ -48,7 +48,7 @@ public sealed class MutationHandler : IRequestHandler
         }
         else if (request.Verb == Verb.MutateStamped && !_stamps.AreKnown)
         {
-            // A node that started without its store briefly does not know the timestamp ceiling. A hint delivers the write later.
+            // A node whose store is lost or old briefly does not know the timestamp ceilings. A hint delivers the write later.
             _counters.Overloaded.Increment();
             request.Reply.Send(ReplyStatus.Overloaded, []);
         }
@@ -120,7 +120,7 @@ public sealed class MutationHandler : IRequestHandler
 
     private static RowOrigin OriginOf(in Request request, CreationTime created) => request.Verb switch
     {
-        Verb.Replay => RowOrigin.Replay(created),
+        Verb.Replay => RowOrigin.Replay(created, request.Epoch),
         Verb.ReadRepair => RowOrigin.ReadRepair(ReadReply.HorizonOf(request.Body), request.Epoch),
         _ => RowOrigin.Write(created, request.Epoch),
     };

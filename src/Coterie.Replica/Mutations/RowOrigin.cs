@@ -24,7 +24,7 @@ internal readonly record struct RowOrigin(OriginKind Kind, CreationTime Time, Ep
     public static RowOrigin Write(CreationTime created, Epoch placed) => new(OriginKind.Write, created, placed);
 
     /// <summary>A hint, or a part of a logged batch.</summary>
-    public static RowOrigin Replay(CreationTime created) => new(OriginKind.Replay, created);
+    public static RowOrigin Replay(CreationTime created, Epoch placed) => new(OriginKind.Replay, created, placed);
 
     /// <summary>A Paxos proposal that is proposed again, and so may have been chosen, or an empty one that displaces it.</summary>
     public static RowOrigin RepeatedProposal(Epoch placed) => new(OriginKind.RepeatedProposal, default, placed);

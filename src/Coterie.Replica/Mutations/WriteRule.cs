@@ -37,15 +37,16 @@ internal static class WriteRule
     public static WriteVerdict Decide(in RowOrigin origin, TableStatus table, in WriteBounds bounds, long now)
     {
         // Some rows are for a client that still waits. The others may have been acknowledged long ago: a dropped table takes them, since
-        // it can be brought back, and they are meant for this replica whatever the placement has become.
+        // it can be brought back.
         var isOfRunningRequest = origin.Kind is OriginKind.Write or OriginKind.ReadRepair;
         if (table == TableStatus.Gone || (isOfRunningRequest && table == TableStatus.Dropped))
         {
             return WriteVerdict.NoTable;
         }
 
-        // A repeated proposal counts towards a majority, so it needs the current placement too.
-        var needsPlacement = isOfRunningRequest || origin.Kind == OriginKind.RepeatedProposal;
+        // A repeated proposal counts towards a majority, so it needs the current placement too. So does a replay, whose sender then deletes
+        // what may be the only copy: it must know of the replicas that replace this one, since they may have finished copying.
+        var needsPlacement = isOfRunningRequest || origin.Kind is OriginKind.RepeatedProposal or OriginKind.Replay;
         if (!bounds.HoldsRange || (needsPlacement && origin.Epoch < bounds.LeastPlaced))
         {
             return WriteVerdict.Moved;

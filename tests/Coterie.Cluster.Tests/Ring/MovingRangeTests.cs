@@ -58,6 +58,19 @@ public sealed class MovingRangeTests
         Assert.Equal(missing, Names(group.Missing(Ids("4").Single(), [.. Ids(exchanged)])));
     }
 
+    [Theory]
+    [InlineData("4", "3", "", true)]
+    [InlineData("4", "1", "2", true)]
+    [InlineData("4", "1", "23", false)]
+    [InlineData("4", "5", "", false)]
+    [InlineData("1", "3", "", false)]
+    [InlineData("1", "4", "", false)]
+    public void Only_a_new_replica_waits_for_a_refill_and_only_for_one_that_can_happen(string node, string lost, string gone, bool waits)
+    {
+        var group = new ReplicaGroup([.. Ids("12345")], []) { Joining = [.. Ids("45")], Leaving = [.. Ids("3")], Gone = [.. Ids(gone)] };
+        Assert.Equal(waits, group.AwaitsRefill(Ids(node).Single(), Ids(lost).Single()));
+    }
+
     /// <summary>A data centre that is being added has no old replicas, and one that is being removed has no new replicas.</summary>
     [Fact]
     public void Each_data_centre_is_counted_where_it_has_replicas()

@@ -91,6 +91,7 @@ public sealed class BatchTests
         Assert.Equal(ReplyStatus.Ok, cluster.Replica(1).Handle(Verb.BatchStore, record).Status);
         cluster.From = holder;
         cluster.Troubles[2] = Trouble.Dead;
+        cluster.AdvanceEpoch();
         await using var replayer = cluster.CreateBatchReplayer(holder);
         replayer.Start(cluster.Time, static error => Assert.Fail(error.ToString()));
         await HandoffTests.UntilAsync(cluster, () => Kept(cluster).Sum() == 0);
@@ -102,6 +103,7 @@ public sealed class BatchTests
 
         Assert.Equal(2, Assert.Single(cluster.Hints.Waiting()).Count);
         Assert.Equal(1, cluster.HintCounters.BatchesReplayed.Value);
+        Assert.Equal(Enumerable.Repeat((Verb.Replay, cluster.Current.Epoch), 4), cluster.Routed);
     }
 
     [Fact]

@@ -38,6 +38,22 @@ public sealed class HandoffTests
         Assert.Equal(0, HintsOnDisk(cluster));
     }
 
+    /// <summary>The replica must be able to refuse it if the row has begun to move since.</summary>
+    [Fact]
+    public async Task A_hint_is_sent_with_the_epoch_by_which_it_was_routed()
+    {
+        var cluster = new TestCluster(hints: Ages);
+        cluster.Troubles[2] = Trouble.Dead;
+        await cluster.WriteAsync(ConsistencyLevel.Quorum, "a", (RowKey(1), Value(10, "x")));
+        cluster.AdvanceEpoch();
+        await using var replayer = cluster.CreateReplayer();
+        replayer.Start(cluster.Time, static error => Assert.Fail(error.ToString()));
+        cluster.Revive(2);
+        await UntilAsync(cluster, () => cluster.Hints.Waiting().Count == 0);
+
+        Assert.Contains((Verb.Replay, cluster.Current.Epoch), cluster.Routed);
+    }
+
     [Theory]
     [InlineData(Trouble.Silent)]
     [InlineData(Trouble.Failing)]

@@ -80,7 +80,7 @@ public sealed class FutureFloorTests
     }
 
     private ReplyStatus? Write(CreationTime created) =>
-        _replica.Mutate(Mutation("a", created, (RowKey(1), Value(1, "x"))), verb: Verb.Replay);
+        _replica.Mutate(Mutation("a", created, (RowKey(1), Value(1, "x"))), Verb.Replay, _replica.Current.Epoch);
 
     private Task<GroupState> BeginAsync(
         CreationTime begun, CreationTime cut = default, CreationTime horizon = default, Epoch epoch = default) =>

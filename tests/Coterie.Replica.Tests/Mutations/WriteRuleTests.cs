@@ -49,12 +49,12 @@ public sealed class WriteRuleTests
     [InlineData("dropped:    Stale      yes        Failed Stale   yes      no     yes      yes      yes    yes")]
     [InlineData("discarded:  Stale      Stale      Failed Stale   Failed   no     no       Stale    Stale  no")]
     [InlineData("given up:   Moved      Moved      Failed Moved   Failed   no     no       Moved    Moved  no")]
-    [InlineData("placed:     Moved      yes        Failed Moved   yes      no     no       yes      yes    yes")]
+    [InlineData("placed:     Moved      Moved      Failed Moved   yes      no     no       yes      yes    yes")]
     [InlineData("floor:      Stale      Stale      Failed yes     yes      Stale  yes      yes      Stale  no")]
     [InlineData("swept:      Stale      Stale      Failed Stale   Failed   Stale  yes      Stale    Stale  no")]
     [InlineData("lost:       yes        yes        yes    Stale   Failed   yes    yes      yes      yes    yes")]
     [InlineData("lost early: Overloaded Incomplete Failed Stale   Failed   Stale  yes      yes      Stale  no")]
-    [InlineData("reset:      Moved      Stale      Failed Moved   Failed   no     no       Stale    Stale  no")]
+    [InlineData("reset:      Moved      Moved      Failed Moved   Failed   no     no       Stale    Stale  no")]
     public Task The_state_changes_while_a_row_waits_for_the_writer(string line) => CheckAsync(line, static async (sender, state) =>
     {
         sender.Replica.Hold = true;

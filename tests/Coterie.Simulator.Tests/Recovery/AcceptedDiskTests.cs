@@ -115,6 +115,34 @@ public sealed class AcceptedDiskTests
         Assert.InRange(old.Node!.Stamps.GreatestOf(table).Microseconds, FarAhead, long.MaxValue);
     });
 
+    [Fact]
+    public void It_acknowledges_no_write_while_it_asks_for_the_ceilings() => Run(static script =>
+    {
+        var (away, old) = (script.Cluster.Nodes[1], script.Cluster.Nodes[2]);
+        script.Must(new CqlRequest("INSERT INTO k.t (p, v) VALUES (1, 1)", All));
+        var copy = old.CopyDisk();
+        away.Crash(silent: false);
+        HoldAsOld(script, old, copy);
+        old.Crash(silent: false);
+
+        // No request has this id, so the node waits for the ceilings until its timeout.
+        var hasAsked = false;
+        script.Reconnect(_ => new FrameTampering((verb, header, body) =>
+        {
+            hasAsked |= verb == Verb.StampCeilings;
+            var isAnswer = verb == Verb.StampCeilings && header.Kind == PeerFrameKind.Reply;
+            return (isAnswer ? header with { RequestId = 1UL << 40 } : header, body);
+        }));
+        old.AcceptsOldDisk = true;
+        old.Start();
+        script.Await(() => hasAsked);
+        script.Wait(1);
+        Assert.NotEqual(CqlOutcome.Ok, script.AskOnce("UPDATE k.t SET v = 2 WHERE p = 1", 0).Outcome);
+
+        script.Await(() => old.IsServing);
+        script.Must("UPDATE k.t SET v = 2 WHERE p = 1");
+    });
+
     /// <summary>The write is acknowledged once it is accepted. Its rows follow, and are not synced for a while.</summary>
     [Fact]
     public void It_keeps_a_conditional_write_that_only_it_had_accepted() => Run(static script =>
