@@ -136,7 +136,7 @@ public sealed class ExchangeLedger
     /// <summary>Adopts another replica's horizon for the token. The write is not awaited, since using a horizon before it is durable is harmless.</summary>
     public void Learn(StorageId table, Token token, CreationTime horizon, Epoch epoch)
     {
-        if (_index.Of(table, token) is not { IsMember: true } entry || Refusal(epoch, default, null, horizon) is not null)
+        if (_index.Of(table, token) is not { IsMember: true, IsOpen: true } entry || Refusal(epoch, default, null, horizon) is not null)
         {
             return;
         }
@@ -166,7 +166,7 @@ public sealed class ExchangeLedger
         {
             foreach (var entry in _index.Entries())
             {
-                if (entry.IsMember && entry.State.Missing(entry.Group, _self).Contains(gone))
+                if (entry is { IsMember: true, IsOpen: true } && entry.State.Missing(entry.Group, _self).Contains(gone))
                 {
                     durable.Add(_index.Publish(entry, entry.State.WithExchanged(entry.Group, _self, gone)));
                     waited.Add(entry.Table);

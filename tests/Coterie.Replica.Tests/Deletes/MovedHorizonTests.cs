@@ -104,6 +104,24 @@ public sealed class MovedHorizonTests
         Assert.False(Index.Keeps(Table, new Token(500)));
     }
 
+    [Theory]
+    [InlineData("a horizon")]
+    [InlineData("an accepted loss")]
+    public async Task A_new_range_that_is_not_cleared_yet_is_not_opened_by(string cause)
+    {
+        Join();
+        if (cause == "a horizon")
+        {
+            Learn(Own.Value, horizon: 20);
+        }
+        else
+        {
+            await _replica.Horizons.Exchanges.AcceptLossAsync(Second);
+        }
+
+        Assert.False(_replica.Restarted().Index.Keeps(Table, Own));
+    }
+
     [Fact]
     public void A_table_that_is_created_during_a_join_needs_no_copy()
     {
@@ -145,6 +163,20 @@ public sealed class MovedHorizonTests
         }
 
         Assert.Equal(status, Index.AnswersReads(Table, Own));
+    }
+
+    [Fact]
+    public void A_state_is_also_lost_if_a_range_that_has_not_moved_still_has_its_name()
+    {
+        _replica.Place(0, 1_000, 2_000, null);
+        Learn(Own.Value, horizon: 20);
+        for (var i = 0; i < Tenure.BeforeMax; i++)
+        {
+            _replica.BeginMove(0, 1_000, 2_000, 3_000);
+            _replica.Step(RingMove.Cancel);
+        }
+
+        Assert.Equal(ReplyStatus.Failed, Index.AnswersReads(Table, Own));
     }
 
     [Theory]

@@ -31,7 +31,7 @@ public sealed class SweepReadingTests : SweepFixture
         }
 
         // A pass must end by itself, however many leaves it is given.
-        new LeafPass(_engine, _leaves, Cut).Read(KeyRange.Of(Table), Leaves);
+        Pass().Read(KeyRange.Of(Table), Leaves);
         Assert.True(await SweepLeavesAsync());
 
         Assert.InRange(_engine.LongestScan, 1, rows - 1);
@@ -46,19 +46,23 @@ public sealed class SweepReadingTests : SweepFixture
         await PutAsync("a", (RowKey(0), Tombstone(5, Old)), (RowKey(last), Value(1, "x")));
         LeafView[] views = [Between(0, 2), Between(5, 7), Between(7, 9)];
 
-        var passed = new LeafPass(_engine, _leaves, Cut).Read(KeyRange.Of(Table), views);
+        var passed = Pass().Read(KeyRange.Of(Table), views);
 
         Assert.Equal([1, 0, 0], passed.Select(static leaf => leaf.Reading!.Entries.Count));
+    }
 
-        LeafView Between(byte start, byte end) =>
-            Leaf with { Start = [.. Prefix("a"), .. RowKey(start)], End = [.. Prefix("a"), .. RowKey(end)] };
+    [Fact]
+    public async Task A_pass_ends_after_the_leaf_in_which_it_reaches_its_limit()
+    {
+        await PutAsync("a", (RowKey(0), Value(1, "x")), (RowKey(2), Value(1, "x")), (RowKey(4), Value(1, "x")));
+        Assert.Equal(2, Pass(rowsMax: 2).Read(KeyRange.Of(Table), [Between(0, 2), Between(2, 4), Between(4, 6)]).Count);
     }
 
     [Fact]
     public async Task A_partition_is_found_once_and_may_be_gone_when_its_turn_comes()
     {
         await PutAsync("a", (EntryKey.Header.ToArray(), Deletion(5, Old, hasRanges: true)), (RangeKey(1, 3), Deletion(6, Old)));
-        var reading = new LeafPass(_engine, _leaves, Cut).Read(KeyRange.Of(Table), [Leaf])[0].Reading!;
+        var reading = Pass().Read(KeyRange.Of(Table), [Leaf])[0].Reading!;
         Assert.Single(reading.Partitions);
 
         var first = await SweepAllAsync();
@@ -108,4 +112,9 @@ public sealed class SweepReadingTests : SweepFixture
             return [.. Enumerable.Range(Last - 1, 3).Select(i => !deletions.Purge.Over(WideRowKey(i)).IsNone)];
         }
     }
+
+    private LeafPass Pass(int? rowsMax = null) => new(_engine, _leaves, Cut, rowsMax ?? StepSizes.Default.SweptPassEntries);
+
+    private LeafView Between(byte start, byte end) =>
+        Leaf with { Start = [.. Prefix("a"), .. RowKey(start)], End = [.. Prefix("a"), .. RowKey(end)] };
 }

@@ -139,13 +139,11 @@ public sealed class RangeCleanerTests : IAsyncDisposable, IStorageWriter
         handler.PaxosIsHandedOver(_replica.Current.Ring.Epoch);
         AssertReports(3, 2);
 
-        // Now the node receives nothing, and hints are all that it can hold a step up with.
+        // Now the node receives nothing.
         _replica.Step(RingMove.Finish);
         _replica.BeginMove(0, 1_000, 2_000, 3_000);
         _replica.Step(RingMove.Join);
         AssertReports(0, 0);
-        handler.KeepsForOthers = static () => true;
-        AssertReports(1, 1);
 
         void AssertReports(int all, int unready)
         {

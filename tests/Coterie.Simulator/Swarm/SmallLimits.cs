@@ -15,6 +15,12 @@ internal static class SmallLimits
     /// <summary>The most rows that a workload's condition reads. They must fit in one page.</summary>
     private const int ConditionRows = 16;
 
+    /// <summary>The requests that a feed's sequencer sends at once. Its round starts again if one of them is refused.</summary>
+    private const int SequencerRequests = 256;
+
+    private static readonly Feature[] WithFeeds =
+        [Feature.Feed, Feature.Projection, Feature.LeaderFeed, Feature.LeaderItems, Feature.Events];
+
     /// <summary>The features that make no conditional writes, not even for a feed or a transaction.</summary>
     private static readonly Feature[] WithoutConditions =
     [
@@ -29,7 +35,12 @@ internal static class SmallLimits
     {
         var random = new SeededRandom(seed, $"limit {limit}");
         var size = random.Chance(0.4) ? 1 : random.Next(2, 17);
-        return limit == Limit.ReadPage && features.Except(WithoutConditions).Any() ? size + ConditionRows : size;
+        return limit switch
+        {
+            Limit.ReadPage when features.Except(WithoutConditions).Any() => size + ConditionRows,
+            Limit.CoordinatorWindow when features.Intersect(WithFeeds).Any() => size + SequencerRequests,
+            _ => size,
+        };
     }
 
     public static NodeOptions Apply(NodeOptions node, Limit limit, int size)
