@@ -1,5 +1,4 @@
 using Coterie.Model.Ids;
-using Coterie.Model.Rows;
 using Coterie.Model.Schema;
 using Coterie.Model.Time;
 using Coterie.Replica.Deletes;

@@ -1,6 +1,5 @@
 using Coterie.Model.Ids;
 using Coterie.Model.Keys;
-using Coterie.Model.Rows;
 using Coterie.Replica.Deletes;
 using Coterie.Replica.Merkle;
 using Coterie.Replica.Mutations;

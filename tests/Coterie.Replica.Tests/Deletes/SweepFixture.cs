@@ -3,7 +3,6 @@ using Coterie.Cluster.Ring;
 using Coterie.Model.Deletes;
 using Coterie.Model.Ids;
 using Coterie.Model.Keys;
-using Coterie.Model.Rows;
 using Coterie.Model.Time;
 using Coterie.Replica.Deletes;
 using Coterie.Replica.Merkle;

@@ -1,5 +1,4 @@
 using Coterie.Model.Keys;
-using Coterie.Model.Rows;
 using Coterie.Replica.Deletes;
 using Coterie.Storage.Merkle;
 using static Coterie.Replica.Tests.ReplicaFixture;

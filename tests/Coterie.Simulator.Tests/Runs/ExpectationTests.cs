@@ -13,7 +13,7 @@ public sealed class ExpectationTests
     {
         // None of three nodes may leave.
         var run = Brief with { Faults = FaultOptions.None with { Leave = 1 } };
-        Assert.Equal("not in 2 seeds: Leave", Assert.Throws<TrueException>(() => run.MustHold(2)).Message);
+        Assert.Equal("not in 10 seeds: Leave", Assert.Throws<TrueException>(() => run.MustHold(2)).Message);
     }
 
     [Fact]

@@ -9,6 +9,9 @@ namespace Coterie.Simulator.Tests.Runs;
 /// <summary>Assertions that run a simulation over several seeds.</summary>
 internal static class Expectations
 {
+    /// <summary>The seeds within which each stressed fault must happen, for a test that names fewer.</summary>
+    private const int SeedsForFaults = 10;
+
     /// <summary>The seeds that have passed in this process. A run is deterministic, so the mistakes planted in it can share one run without them.</summary>
     private static readonly ConcurrentDictionary<(ClusterRun Run, ulong Seed), bool> Passed = [];
 
@@ -18,7 +21,7 @@ internal static class Expectations
     /// listed situations.
     /// </summary>
     /// <param name="run">The simulation to run for each seed.</param>
-    /// <param name="seeds">The number of seeds in the long tier, and the most in the others.</param>
+    /// <param name="seeds">The number of seeds in the long tier.</param>
     /// <param name="situations">The names of probes. Those of faults begin with "fault: ".</param>
     public static void MustHold(this ClusterRun run, int seeds, params string[] situations) =>
         MustHold(run, Tier.Count(1, seeds), seeds, situations);
@@ -64,7 +67,7 @@ internal static class Expectations
         var wanted = seedsMin == seedsMax
             ? situations
             : Array.FindAll(situations, static name => name.StartsWith("fault: ", StringComparison.Ordinal));
-        var areUsual = Seeds.Run(seedsMin, seedsMax, isEnough: () => Missing().Count == 0, run: seed =>
+        var areUsual = Seeds.Run(seedsMin, Math.Max(seedsMax, SeedsForFaults), IsEnough, run: seed =>
         {
             var report = run.Run(seed);
             campaign.Add(report);
@@ -78,7 +81,9 @@ internal static class Expectations
         });
         TestContext.Current.TestOutputHelper?.WriteLine(campaign.Describe());
         Assert.True(areUsual || !Tier.IsLong, "the long tier needs all seeds: unset COTERIE_SEED and COTERIE_SEEDS");
-        Assert.True(!areUsual || Missing().Count == 0, $"not in {seedsMax} seeds: {string.Join("; ", Missing())}");
+        Assert.True(!areUsual || Missing().Count == 0, $"not in {campaign.Seeds} seeds: {string.Join("; ", Missing())}");
+
+        bool IsEnough() => Missing().Count == 0 || (campaign.Seeds >= seedsMax && stressed.Values.All(static wasInjected => wasInjected));
 
         List<string> Missing() =>
             [.. wanted.Where(name => campaign.Probes[name] == 0), .. from one in stressed where !one.Value select $"{one.Key}"];
