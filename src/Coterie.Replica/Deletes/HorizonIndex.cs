@@ -285,9 +285,10 @@ public sealed class HorizonIndex
     private List<GroupEntry> Entries(StorageId table, string keyspace, FloorReset reset)
     {
         var entries = new List<GroupEntry>();
-        foreach (var group in _maps.For(keyspace)?.Groups ?? [])
+        var groups = _maps.For(keyspace)?.Groups ?? [];
+        foreach (var group in groups)
         {
-            entries.Add(group.Contains(_self) ? OwnEntry(table, group) : new GroupEntry(table, group, GroupState.Fresh(group.Nodes), isMember: false));
+            entries.Add(group.Contains(_self) ? OwnEntry(table, group, groups) : new GroupEntry(table, group, GroupState.Fresh(group.Nodes), isMember: false));
         }
 
         // The result need not be stored: a restart derives it again from the stored state and the metadata.
@@ -297,7 +298,7 @@ public sealed class HorizonIndex
 
     /// <summary>Builds the entry of a group that includes this node. If no state is stored for the group, then it has had no exchange yet, the store was lost,
     /// or this node is new to the group.</summary>
-    private GroupEntry OwnEntry(StorageId table, ReplicaGroup group)
+    private GroupEntry OwnEntry(StorageId table, ReplicaGroup group, IReadOnlyList<ReplicaGroup> groups)
     {
         if (_store.States.TryGetValue(HorizonStore.KeyOf(table, group), out var state))
         {
@@ -321,10 +322,16 @@ public sealed class HorizonIndex
         }
 
         // This node may have been down for so many range moves that the metadata has forgotten its group's old name. Treat that as lost writes.
-        var isForgotten = tenure.Before.Length == Tenure.BeforeMax && table.Value < tenure.Table
-            && _store.States.Keys.Any(key => HorizonStore.TableOf(key) == table);
+        var isForgotten = tenure.Before.Length == Tenure.BeforeMax && table.Value < tenure.Table && HasStateOfUnknownGroup(table, groups);
         var first = _losses.FirstStateOf(table, group);
         return new GroupEntry(table, group, isForgotten ? first.WithLoss(_self, Now) : first, isMember: true);
+    }
+
+    /// <summary>Whether the table has a state stored under a group name that the metadata has forgotten.</summary>
+    private bool HasStateOfUnknownGroup(StorageId table, IReadOnlyList<ReplicaGroup> groups)
+    {
+        var known = groups.SelectMany(static group => group.Tenure.Before.Select(static past => past.Name).Append(group.Name)).Select(name => HorizonStore.KeyOf(table, name));
+        return _store.States.Keys.Where(key => HorizonStore.TableOf(key) == table).Except(known, StringComparer.Ordinal).Any();
     }
 
     private static bool Holds(GroupEntry? entry) => entry is null or { IsMember: true, IsOpen: true };
