@@ -19,6 +19,7 @@ public sealed class SwarmTests
         ["metadata change: AddAccessKey"] = NoData,
         ["metadata change: RevokeAccessKey"] = NoData,
         ["metadata change: ResetFloors"] = "an operator gives up the guarantee for deletes with it, after most clocks were wrong",
+        ["metadata change: BreakFeeds"] = "it stands for RecordRollback below format level 12, and a past has the newest level",
         ["metadata change: SetVoter"] = "it corrects voters that crowd in one of three data centres, and the layouts spread them evenly",
         ["table option: Comment"] = NoData,
         ["table option: Extra"] = "these options are accepted and ignored",
