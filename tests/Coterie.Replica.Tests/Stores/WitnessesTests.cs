@@ -5,7 +5,7 @@ using static Coterie.Replica.Tests.ReplicaFixture;
 
 namespace Coterie.Replica.Tests.Stores;
 
-/// <summary>Tests whom a starting node asks about its store, and when. The second and the third member are its witnesses.</summary>
+/// <summary>Tests which peers a starting node asks whether its disk is old, and when. Its witnesses are members two and three.</summary>
 public sealed class WitnessesTests
 {
     private static readonly StorePosition Own = new(7, new StoreProgress(5, 100));

@@ -127,7 +127,7 @@ public sealed class SimulatedCluster
         return node;
     }
 
-    /// <summary>Takes a machine that is off for good out of the simulation. The members are not told.</summary>
+    /// <summary>Removes a destroyed node from the simulation, but not from the cluster's metadata.</summary>
     public void Forget(SimulatedNode node) => _nodes.Remove(node);
 
     /// <summary>Starts another node on the physical machine of the given one. It has the same time, and an address of its own.</summary>

@@ -87,7 +87,7 @@ public sealed class FaultPlan
     public IReadOnlySet<FaultKind> Injected => _injected;
 
     /// <summary>The kinds of fault that have more than their default weight, and so are what the run is about.</summary>
-    /// <remarks>A cancelled leave is not among them, since it must be drawn during a leave. Tests list it as a situation.</remarks>
+    /// <remarks>A cancelled leave is not among them, since it must be drawn during a leave.</remarks>
     public IEnumerable<FaultKind> Stressed =>
         from fault in _faults
         where fault.Kind != FaultKind.Keep && fault.Weight > FaultOptions.DefaultWeightOf(fault.Kind)

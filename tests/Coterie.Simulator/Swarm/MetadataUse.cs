@@ -14,7 +14,7 @@ namespace Coterie.Simulator.Swarm;
 
 /// <summary>
 /// Counts as situations the metadata changes, table options and kinds of table that a run really uses. <see cref="All"/> takes their names
-/// from the product's types, so a new one is missed by a test until the swarm chooses it.
+/// from the product's types, so a test fails for a new one until the swarm chooses it.
 /// </summary>
 public sealed class MetadataUse(SimulatedCluster cluster)
 {

@@ -8,7 +8,7 @@ internal readonly record struct LeaveCommand(int Node, bool IsCancel)
     public static LeaveCommand Keep(int node) => new(node, IsCancel: true);
 }
 
-/// <summary>What happens in a search of a leave. The client's request and each command can come at any time.</summary>
+/// <summary>The scenario of one search: a client's request and the operator's commands, each of which can come at any time.</summary>
 /// <param name="Coordinator">The node that gets the request.</param>
 /// <param name="Owner">The row's only replica at the start. If it leaves, the next node gets the row.</param>
 /// <param name="Commands">The commands, in their order.</param>

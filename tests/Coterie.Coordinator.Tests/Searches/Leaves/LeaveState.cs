@@ -1,6 +1,6 @@
 namespace Coterie.Coordinator.Tests.Searches.Leaves;
 
-/// <summary>What a node's background loop does next with the item that it has read.</summary>
+/// <summary>The next step of a node's replay or handover of a hint or a batch.</summary>
 internal enum JobStage : byte
 {
     /// <summary>Store the copies of a hint, or send the row of a batch to each replica.</summary>
