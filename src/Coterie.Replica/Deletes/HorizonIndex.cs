@@ -322,16 +322,22 @@ public sealed class HorizonIndex
         }
 
         // This node may have been down for so many range moves that the metadata has forgotten its group's old name. Treat that as lost writes.
-        var isForgotten = tenure.Before.Length == Tenure.BeforeMax && table.Value < tenure.Table && HasStateOfUnknownGroup(table, groups);
+        var isForgotten = tenure.Before.Length == Tenure.BeforeMax && table.Value < tenure.Table
+            && HasStateFromBefore(tenure.Before[^1].Began, table, groups);
         var first = _losses.FirstStateOf(table, group);
         return new GroupEntry(table, group, isForgotten ? first.WithLoss(_self, Now) : first, isMember: true);
     }
 
-    /// <summary>Whether the table has a state stored under a group name that the metadata has forgotten.</summary>
-    private bool HasStateOfUnknownGroup(StorageId table, IReadOnlyList<ReplicaGroup> groups)
+    /// <summary>
+    /// Whether the table has a stored state of a tenure that began before the epoch, or that the metadata has forgotten. Such a tenure may
+    /// have included a range even if its name is still in use, by other ranges that have not moved.
+    /// </summary>
+    private bool HasStateFromBefore(Epoch epoch, StorageId table, IReadOnlyList<ReplicaGroup> groups)
     {
-        var known = groups.SelectMany(static group => group.Tenure.Before.Select(static past => past.Name).Append(group.Name)).Select(name => HorizonStore.KeyOf(table, name));
-        return _store.States.Keys.Where(key => HorizonStore.TableOf(key) == table).Except(known, StringComparer.Ordinal).Any();
+        var later = groups.SelectMany(static group => group.Tenure.Before.Append(new PastTenure(group.Name, group.Tenure.Began)))
+            .Where(tenure => tenure.Began >= epoch)
+            .Select(tenure => HorizonStore.KeyOf(table, tenure.Name));
+        return _store.States.Keys.Where(key => HorizonStore.TableOf(key) == table).Except(later, StringComparer.Ordinal).Any();
     }
 
     private static bool Holds(GroupEntry? entry) => entry is null or { IsMember: true, IsOpen: true };

@@ -165,6 +165,20 @@ public sealed class MovedHorizonTests
         Assert.Equal(status, Index.AnswersReads(Table, Own));
     }
 
+    [Fact]
+    public void A_state_is_also_lost_if_a_range_that_has_not_moved_still_has_its_name()
+    {
+        _replica.Place(0, 1_000, 2_000, null);
+        Learn(Own.Value, horizon: 20);
+        for (var i = 0; i < Tenure.BeforeMax; i++)
+        {
+            _replica.BeginMove(0, 1_000, 2_000, 3_000);
+            _replica.Step(RingMove.Cancel);
+        }
+
+        Assert.Equal(ReplyStatus.Failed, Index.AnswersReads(Table, Own));
+    }
+
     [Theory]
     [InlineData("sole replica")]
     [InlineData("no replica")]
