@@ -261,7 +261,7 @@ public sealed class HintReplayer : BackgroundLoop
                 drop = HintDrop.Corrupt;
             }
 
-            hints[i] = new ReplayHint(stored.Sequence, HintKey.HintBytes + stored.Record.Length, formed, drop);
+            hints[i] = new ReplayHint(stored.Sequence, HintKey.HintBytes + stored.Record.Length, formed, drop, route is { IsKept: true });
             copies[i] = route?.Copies ?? [];
         }
 
@@ -349,7 +349,7 @@ public sealed class HintReplayer : BackgroundLoop
         /// <summary>There was nothing to send yet.</summary>
         Empty,
 
-        /// <summary>All hints were sent, and the replica deferred some.</summary>
+        /// <summary>All hints were sent, and some must be sent again later.</summary>
         Deferred,
     }
 

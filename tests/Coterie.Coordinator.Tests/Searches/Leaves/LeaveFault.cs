@@ -1,6 +1,6 @@
 namespace Coterie.Coordinator.Tests.Searches.Leaves;
 
-/// <summary>A fault that can be planted in the search of a leave, or an assumption that it can drop.</summary>
+/// <summary>A fault that can be planted in the search of a leave.</summary>
 public enum LeaveFault
 {
     None,
@@ -14,7 +14,7 @@ public enum LeaveFault
     /// <summary>A hint for an outgoing replica is not copied for its successor.</summary>
     NoHintForSuccessor,
 
-    /// <summary>A hint for a future replica acknowledges a write at ANY. Mended in 0.11.0.</summary>
+    /// <summary>A hint for a future replica acknowledges a write at ANY, and is deleted once delivered. Mended in 0.11.0.</summary>
     FutureHintCounts,
 
     /// <summary>A replayed batch is deleted once any replica has each row, also one that is joining. Mended in 0.11.0.</summary>
@@ -41,6 +41,6 @@ public enum LeaveFault
     /// <summary>A batch keeps its id when it is handed over. Mended in 0.13.0.</summary>
     BatchKeepsItsId,
 
-    /// <summary>A limit of the product: a kept node gets its ranges back, and that move is cancelled.</summary>
-    ReturnIsCancelled,
+    /// <summary>A hint is deleted once a joining replica has it, although the move can be cancelled. Mended in 0.13.0.</summary>
+    JoiningTargetSettles,
 }

@@ -29,6 +29,9 @@ internal sealed record LeaveScene(string Name, int Coordinator, int Owner, param
     /// </summary>
     public bool FollowsHeir { get; init; }
 
+    /// <summary>Whether a node that is kept after it has given up its ranges gets them back.</summary>
+    public bool FillsKeptNodes { get; init; }
+
     /// <summary>Whether the batch may get its second copy. Without one, the coordinator sees no other node alive at that moment.</summary>
     public bool HasSecondHolder { get; init; }
 }

@@ -69,7 +69,10 @@ internal sealed partial class LeaveSearch
                 yield return new($"{node} fails to deliver the hint for {job.Item}", state.With(node, HintLoop, null));
                 if (Send(state, job.Item, job.Placed ?? own.View, isReplay: true) is { } sent)
                 {
-                    yield return new($"{node} delivers the hint for {job.Item}", Advance(sent, node, HintLoop, JobStage.Finishing));
+                    var isKept = RouteOf(job.Item, job.Placed ?? own.View).IsKept
+                        && fault is not (LeaveFault.JoiningTargetSettles or LeaveFault.FutureHintCounts);
+                    var delivered = isKept ? sent.With(node, HintLoop, null) : Advance(sent, node, HintLoop, JobStage.Finishing);
+                    yield return new($"{node} delivers the hint for {job.Item}", delivered);
                 }
 
                 break;

@@ -23,8 +23,7 @@ namespace Coterie.Coordinator.Tests.Searches.Leaves;
 /// <item>A store's write is atomic and durable. Each loop handles one item at a time, and a replay asks the replicas in turn.</item>
 /// <item>A batch is whole if none of its rows is lost. So the model follows one row, and the others can only make a replay fail.</item>
 /// <item>A move has one comparison, in the joint step, and neither goes back nor holds ranges back. There is no other repair.</item>
-/// <item>A node that is kept after it has given up its ranges does not get them back in a move that is then cancelled. That is a limit of
-/// the product (<see cref="LeaveFault.ReturnIsCancelled"/>).</item>
+/// <item>A node that is kept after it has given up its ranges gets them back only in the scenes that say so.</item>
 /// </list>
 /// </remarks>
 internal sealed partial class LeaveSearch(LeaveScene scene, LeaveFault fault) : ExhaustiveSearch<LeaveState>
@@ -161,7 +160,7 @@ internal sealed partial class LeaveSearch(LeaveScene scene, LeaveFault fault) : 
 
         var next = ring.Step switch
         {
-            null => ring.BeginMove(fillsKeptNodes: fault == LeaveFault.ReturnIsCancelled),
+            null => ring.BeginMove(scene.FillsKeptNodes),
             RingStep.Filling => ring.Move(RingMove.Join),
             _ => state.HasCompared || !ring.Map.IsMoving(_token) ? ring.Move(RingMove.Finish) : null,
         };

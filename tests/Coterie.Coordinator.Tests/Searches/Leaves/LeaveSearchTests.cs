@@ -13,6 +13,7 @@ public sealed class LeaveSearchTests(ITestOutputHelper output)
         new("a hint on and for the leaving node", Coordinator: 0, Owner: 0, Leave(0)),
         new("a hint on a node that is away", Coordinator: 2, Owner: 0, Leave(0)) { Lagging = Bits.Of(2) },
         new("a hint and a cancelled leave", Coordinator: 2, Owner: 0, Leave(0), Keep(0), Leave(0)),
+        new("a hint and a cancelled return", Coordinator: 2, Owner: 0, Leave(0), Keep(0), Leave(0)) { FillsKeptNodes = true },
         new("a batch on the leaving node", Coordinator: 0, Owner: 2, Leave(0)) { IsBatch = true, Lagging = Bits.Of(0) },
         new("a batch on a node that is away", Coordinator: 2, Owner: 0, Leave(0)) { IsBatch = true, Lagging = Bits.Of(2) },
         new("a batch and a cancelled leave", Coordinator: 2, Owner: 0, Leave(0), Keep(0)) { IsBatch = true },
@@ -22,6 +23,7 @@ public sealed class LeaveSearchTests(ITestOutputHelper output)
     [
         new("a hint and its heir", Coordinator: 0, Owner: 2, Leave(0)) { FollowsHeir = true },
         new("a hint and a repeated leave", Coordinator: 0, Owner: 0, Leave(0), Keep(0), Leave(0)),
+        new("a batch and a return", Coordinator: 2, Owner: 0, Leave(0), Keep(0)) { IsBatch = true, FillsKeptNodes = true },
         new("a batch with two holders", Coordinator: 0, Owner: 2, Leave(0)) { IsBatch = true, HasSecondHolder = true },
         new("a batch on and for the leaving node", Coordinator: 0, Owner: 0, Leave(0)) { IsBatch = true },
         new("a batch and a repeated leave", Coordinator: 0, Owner: 2, Leave(0), Keep(0), Leave(0))
@@ -54,7 +56,7 @@ public sealed class LeaveSearchTests(ITestOutputHelper output)
         { LeaveFault.ReplayIsNotPlaced, "a hint on a node that is away" },
         { LeaveFault.ReplayIsNotPlaced, "a batch on a node that is away" },
         { LeaveFault.BatchKeepsItsId, "a leave in place of another" },
-        { LeaveFault.ReturnIsCancelled, "a hint and a cancelled leave" },
+        { LeaveFault.JoiningTargetSettles, "a hint and a cancelled return" },
     };
 
     [Theory]
