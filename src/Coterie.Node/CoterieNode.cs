@@ -265,7 +265,7 @@ public sealed class CoterieNode : IAsyncDisposable
         // back lacks ceilings as well as Paxos state. It recovers that state only after this step, so an interrupted start repeats it.
         if (replica.RecoversPaxosState)
         {
-            await LostCeilings.FetchAsync(cluster.Context, linked.Token);
+            await LostCeilings.FetchAsync(cluster.Context, replica.Deletes.Exchanges.UntilWritesHaveEnded, linked.Token);
         }
 
         _context.Stamps.Learn(cluster.Liveness.StampCeiling);

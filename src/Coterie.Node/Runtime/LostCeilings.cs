@@ -1,7 +1,9 @@
 using Coterie.Cluster;
 using Coterie.Cluster.Transport;
+using Coterie.Model.Items;
 using Coterie.Model.Messages;
 using Coterie.Model.Reads;
+using Coterie.Model.Schema;
 using Coterie.Model.Wire;
 
 namespace Coterie.Node.Runtime;
@@ -17,9 +19,17 @@ internal static class LostCeilings
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(2);
 
     /// <summary>Adopts the highest ceilings of the live members. One that does not answer is left out.</summary>
+    /// <param name="untilWritesHaveEnded">The time for which a write that the lost store had acknowledged can still succeed.</param>
     /// <exception cref="IOException">They could not be stored.</exception>
-    public static async Task FetchAsync(ClusterContext cluster, CancellationToken cancellationToken)
+    public static async Task FetchAsync(ClusterContext cluster, TimeSpan untilWritesHaveEnded, CancellationToken cancellationToken)
     {
+        // Such a write may not have reached any peer yet.
+        var leaderless = cluster.Metadata.Current.Stored.Values.Where(static keyspace => !keyspace.IsLeaderBased);
+        if (untilWritesHaveEnded > TimeSpan.Zero && leaderless.Any(static keyspace => keyspace.Tables.Values.Any(IsStampedByNodes)))
+        {
+            await Task.Delay(untilWritesHaveEnded, cluster.Time, cancellationToken);
+        }
+
         var metadata = cluster.Metadata.Current;
         var tables = metadata.Stored.Values.SelectMany(static keyspace => keyspace.Tables.Values).Select(static table => table.StorageId);
         var query = StampCeilings.Query(tables);
@@ -56,4 +66,8 @@ internal static class LostCeilings
         Task<ReplyQueue.Reply> AskAsync(NodeId node, StampCeilings body) =>
             cluster.Messenger.AskAsync(node, Verb.StampCeilings, body.ToBytes(), MaxWait, cancellationToken);
     }
+
+    /// <summary>Whether plain writes take a node's timestamp: with server timestamps, and in DynamoDB's eventual tables.</summary>
+    private static bool IsStampedByNodes(TableSchema table) =>
+        table.Timestamps == TimestampSource.Server || table.Options.Items is ItemTable { IsRegional: false, IsAgreed: false };
 }

@@ -27,7 +27,10 @@ public sealed class ExchangeLedger
 
     /// <summary>True once every write that this node acknowledged before its restart has completed or timed out at its coordinator. Only exchanges begun after
     /// that count as recovering lost writes. Ranges new to this node are exempt, since it acknowledged no writes in them.</summary>
-    public bool WriteTimeoutElapsed => _time.GetElapsedTime(_started) >= _writesWaitedFor;
+    public bool WriteTimeoutElapsed => UntilWritesHaveEnded <= TimeSpan.Zero;
+
+    /// <summary>The time until <see cref="WriteTimeoutElapsed"/>; negative afterwards.</summary>
+    public TimeSpan UntilWritesHaveEnded => _writesWaitedFor - _time.GetElapsedTime(_started);
 
     /// <summary>Returns the creation time of the table's oldest pending Paxos proposal (<see cref="Paxos.PendingProposals"/>), or null.</summary>
     public Func<StorageId, CreationTime?> OldestPendingProposal { get; set; } = static _ => null;

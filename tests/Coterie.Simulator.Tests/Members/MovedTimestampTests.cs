@@ -61,6 +61,22 @@ public sealed class MovedTimestampTests
         Assert.InRange(CeilingOf(script, emptied, "t"), CeilingOf(script, peer, "t"), long.MaxValue);
     });
 
+    /// <summary>A write that the lost disk had acknowledged can reach its second replica seconds later, as this one does.</summary>
+    [Fact]
+    public void A_node_that_has_lost_its_disk_fetches_the_ceilings_after_earlier_writes_have_ended() => Script.Run(new(), static script =>
+    {
+        var (coordinator, emptied) = (script.Cluster.Nodes[0], script.Cluster.Nodes[2]);
+        CreateTables(script, copies: 3);
+        emptied.LoseStore();
+        script.Cluster.Simulation.Network.CutBothWays(coordinator.Machine.Address, emptied.Machine.Address);
+        emptied.Start();
+        script.Wait(6);
+        script.Must($"UPDATE k.t USING TIMESTAMP {FarAhead} SET v = 0 WHERE p = 0", "UPDATE k.t SET v = 1 WHERE p = 0 IF v = 0");
+        script.Await(() => emptied.Node!.Stamps.AreKnown);
+
+        Assert.InRange(CeilingOf(script, emptied, "t"), FarAhead, long.MaxValue);
+    });
+
     [Fact]
     public void A_ceiling_far_ahead_stays_with_its_table() => Script.Run(new(), static script =>
     {

@@ -35,9 +35,9 @@ public enum StampFault
     /// <summary>A restart loses the ceiling.</summary>
     CeilingIsNotStored,
 
+    /// <summary>A lost store asks for the ceilings while a write that it had acknowledged still waits. Mended in 0.13.0.</summary>
+    WriteOutlastsLoss,
+
     /// <summary>A limit of the product: a peer does not answer while a lost store asks for the ceilings.</summary>
     PeerIsSilent,
-
-    /// <summary>A limit of the product: a lost store asks for the ceilings while a write that it had acknowledged still waits.</summary>
-    WriteOutlastsLoss,
 }

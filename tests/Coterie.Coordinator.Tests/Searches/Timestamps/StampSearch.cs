@@ -22,8 +22,8 @@ namespace Coterie.Coordinator.Tests.Searches.Timestamps;
 /// One that does not count shares no ceilings.</item>
 /// <item>Hints and read repairs are left out. They copy rows, but no remembered timestamps.</item>
 /// <item>A move is not cancelled, and one store at a time is lost.</item>
-/// <item>All peers answer a lost store's request for ceilings, and no write that it had acknowledged still waits by then. These two are
-/// limits of the product (<see cref="StampFault.PeerIsSilent"/>, <see cref="StampFault.WriteOutlastsLoss"/>).</item>
+/// <item>A coordinator ends a write within the time for which a lost store waits before it asks for the ceilings.</item>
+/// <item>All peers answer that request. This is a limit of the product (<see cref="StampFault.PeerIsSilent"/>).</item>
 /// </list>
 /// </remarks>
 internal sealed class StampSearch(StampScene scene, StampFault fault) : ExhaustiveSearch<StampState>

@@ -45,8 +45,8 @@ public sealed class StampSearchTests(ITestOutputHelper output)
         { StampFault.CeilingsAreNotFetched, "an old disk", "an earlier write has" },
         { StampFault.OldCeilingsCountAsKnown, "an old disk", "an earlier write has" },
         { StampFault.CeilingIsNotStored, "restarts", "an earlier write has" },
-        { StampFault.PeerIsSilent, "a lost store", "an earlier write has" },
         { StampFault.WriteOutlastsLoss, "a lost store", "an earlier write has" },
+        { StampFault.PeerIsSilent, "a lost store", "an earlier write has" },
     };
 
     [Fact]
