@@ -85,15 +85,16 @@ public sealed record ReplicaGroup(ImmutableArray<NodeId> Nodes, ImmutableArray<T
     /// <param name="gone">The nodes that are permanently lost.</param>
     internal static ImmutableArray<ReplicaGroup> Of(IReadOnlyList<PlacedRange> ranges, ImmutableSortedSet<NodeId> gone)
     {
-        var groups = new SortedDictionary<string, (ReplicaGroup Group, List<TokenSpan> Spans)>(StringComparer.Ordinal);
+        var groups = new Dictionary<(NodeSequence Nodes, UInt128 Tenure, GroupId? Id), (ReplicaGroup Group, List<TokenSpan> Spans)>();
         var start = Token.Minimum;
         foreach (var range in ranges)
         {
-            var nodes = range.Present.Concat(range.ToCome ?? []).Select(static node => node.Id).Distinct().Order().ToImmutableArray();
-            var name = FormattableString.Invariant($"{string.Join(' ', nodes)} {range.Tenure.Name:x32} {range.Group?.Id}");
-            if (!groups.TryGetValue(name, out var group))
+            var nodes = (range.ToCome is null ? range.Present : range.Present.UnionBy(range.ToCome, static node => node.Id)).ToList();
+            nodes.Sort(static (one, other) => one.Id.CompareTo(other.Id));
+            var key = (new NodeSequence(nodes), range.Tenure.Name, range.Group?.Id);
+            if (!groups.TryGetValue(key, out var group))
             {
-                groups[name] = group = (Of(range, nodes, gone), []);
+                groups[key] = group = (Of(range, [.. nodes.Select(static node => node.Id)], gone), []);
             }
 
             if (group.Spans.Count > 0 && group.Spans[^1].End == start)
@@ -108,7 +109,11 @@ public sealed record ReplicaGroup(ImmutableArray<NodeId> Nodes, ImmutableArray<T
             start = range.End;
         }
 
-        return [.. groups.Values.Select(static group => group.Group with { Ranges = [.. group.Spans] })];
+        return [.. groups.OrderBy(static pair => SortKey(pair.Value.Group, pair.Key.Id), StringComparer.Ordinal)
+            .Select(static pair => pair.Value.Group with { Ranges = [.. pair.Value.Spans] })];
+
+        static string SortKey(ReplicaGroup group, GroupId? id) =>
+            FormattableString.Invariant($"{string.Join(' ', group.Nodes)} {group.Tenure.Name:x32} {id}");
     }
 
     private static ReplicaGroup Of(PlacedRange range, ImmutableArray<NodeId> nodes, ImmutableSortedSet<NodeId> gone)

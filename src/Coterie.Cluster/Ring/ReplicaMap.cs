@@ -129,33 +129,33 @@ public sealed class ReplicaMap
     /// <summary>Interns replica sets, so that ranges with the same replicas in the same order and role share one instance.</summary>
     private sealed class KnownSets(ReplicationStrategy present, ReplicationStrategy toCome, string localDatacenter)
     {
-        private readonly Dictionary<string, ReplicaSet> _sets = new(StringComparer.Ordinal);
+        private readonly Dictionary<(string Role, GroupId? Group, NodeSequence Replicas), ReplicaSet> _sets = [];
+        private readonly Dictionary<(ReplicaSet Present, ReplicaSet ToCome, bool IsJoint), ReplicaSet> _moving = [];
 
         public ReplicaSet Of(PlacedRange range, bool isWrite)
         {
             // If a range's move is suspended, its replicas were chosen under earlier replication factors, so take the factors from those replicas.
-            var (strategy, role) = range.Tenure.HeldBack is null ? (present, "") : (CopiesOf(range.Present), "held back: ");
+            var (strategy, role) = range.Tenure.HeldBack is null ? (present, "present") : (CopiesOf(range.Present), "held back");
             if (range.ToCome is null || (range.Step == RingStep.Filling && !isWrite))
             {
                 return Of(range, range.Present, strategy, role);
             }
 
-            var name = $"{role}{range.Group?.Id}{NameOf(range.Present)} > {NameOf(range.ToCome)}{(range.Step == RingStep.Joint ? "" : "?")}";
-            return _sets.TryGetValue(name, out var set) ? set
-                : _sets[name] = ReplicaSet.Moving(Of(range, range.Present, strategy, role), Of(range, range.ToCome, toCome, "to come: "), range.Step == RingStep.Joint, localDatacenter);
+            var (from, to) = (Of(range, range.Present, strategy, role), Of(range, range.ToCome, toCome, "to come"));
+            var isJoint = range.Step == RingStep.Joint;
+            return _moving.TryGetValue((from, to, isJoint), out var set) ? set
+                : _moving[(from, to, isJoint)] = ReplicaSet.Moving(from, to, isJoint, localDatacenter);
         }
 
         private ReplicaSet Of(PlacedRange range, IReadOnlyList<NodeInfo> replicas, ReplicationStrategy copies, string role)
         {
-            var name = $"{role}{range.Group?.Id}{NameOf(replicas)}";
-            return _sets.TryGetValue(name, out var set) ? set
-                : _sets[name] = new ReplicaSet([.. replicas.Select(static node => node.Id)], [.. replicas.Select(static node => node.Datacenter)], localDatacenter, copies, range.Group?.Id);
+            var key = (role, range.Group?.Id, new NodeSequence(replicas));
+            return _sets.TryGetValue(key, out var set) ? set
+                : _sets[key] = new ReplicaSet([.. replicas.Select(static node => node.Id)], [.. replicas.Select(static node => node.Datacenter)], localDatacenter, copies, range.Group?.Id);
         }
 
         private ReplicationStrategy CopiesOf(IReadOnlyList<NodeInfo> replicas) => present is SimpleStrategy
             ? new SimpleStrategy(replicas.Count)
             : new NetworkTopologyStrategy(replicas.CountBy(static node => node.Datacenter).ToImmutableSortedDictionary(StringComparer.Ordinal));
-
-        private static string NameOf(IReadOnlyList<NodeInfo> replicas) => string.Join(' ', replicas.Select(static node => node.Id));
     }
 }

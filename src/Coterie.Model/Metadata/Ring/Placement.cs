@@ -67,15 +67,39 @@ public sealed class Placement
         for (var step = 0; step < Ring.Length && open > 0; step++)
         {
             var node = Ring[(start + step) % Ring.Length].Node;
-            if (quotas.Find(quota => quota.Covers(node)) is { IsFull: false } quota
-                && !chosen.Exists(other => other.Id == node.Id)
-                && chosen.Count(other => other.Machine == node.Machine) < perMachine
-                && quota.TryTake(node, mindsRacks))
+            if (QuotaOf(node, quotas) is { IsFull: false } quota && HasRoom(node, chosen, perMachine) && quota.TryTake(node, mindsRacks))
             {
                 chosen.Add(node);
                 open -= quota.IsFull ? 1 : 0;
             }
         }
+    }
+
+    private static OpenQuota? QuotaOf(NodeInfo node, List<OpenQuota> quotas)
+    {
+        foreach (var quota in quotas)
+        {
+            if (quota.Covers(node))
+            {
+                return quota;
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>Whether the node is not chosen yet, and its machine has fewer replicas than the limit.</summary>
+    private static bool HasRoom(NodeInfo node, List<NodeInfo> chosen, int perMachine)
+    {
+        foreach (var other in chosen)
+        {
+            if (other.Id == node.Id || (other.Machine == node.Machine && --perMachine == 0))
+            {
+                return false;
+            }
+        }
+
+        return true;
     }
 
     /// <summary>The replica quota of one data centre, the same for every range.</summary>
