@@ -40,6 +40,9 @@ internal sealed class FollowerProgress(long next)
     /// <summary>True if the follower may have lost its persistent state, so that it counts toward no quorum.</summary>
     public bool IsPassive { get; set; }
 
+    /// <summary>True from the offer of a snapshot until the follower has all committed entries.</summary>
+    public bool IsRestoring { get; set; }
+
     public bool CanSend(int inFlightMax) => State switch
     {
         ProgressState.Probe => InFlight == 0,
@@ -127,6 +130,7 @@ internal sealed class FollowerProgress(long next)
     public void AwaitSnapshot(long index)
     {
         State = ProgressState.Snapshot;
+        IsRestoring = true;
         Next = index + 1;
         InFlight = 0;
     }

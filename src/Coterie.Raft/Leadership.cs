@@ -131,6 +131,7 @@ internal sealed class Leadership
         }
 
         follower.Accepted(reply.Position.Index);
+        follower.IsRestoring &= follower.Match < _log.Committed;
         SendEntries(reply.From);
         if (follower.Match == _log.LastIndex && _log.Committed == _log.LastIndex)
         {
@@ -222,6 +223,10 @@ internal sealed class Leadership
 
     public bool IsCaughtUp(int member) =>
         _followers[member] is { State: ProgressState.Stream, IsPassive: false } follower && follower.Match >= _log.Committed;
+
+    public long? RestoredUpTo(int member) => _followers[member] is { IsRestoring: true } follower
+        ? follower.State == ProgressState.Snapshot ? follower.Next - 1 : follower.Match
+        : null;
 
     public void TransferLeadership(int member)
     {

@@ -206,6 +206,12 @@ public sealed class RaftCore
     /// </summary>
     public bool IsCaughtUp(int member) => _leadership?.IsCaughtUp(member) ?? false;
 
+    /// <summary>
+    /// The index after which a member needs this leader's entries, if it fetches a snapshot or still catches up from one; otherwise null.
+    /// If those entries are compacted meanwhile, the member must fetch another snapshot.
+    /// </summary>
+    public long? RestoredUpTo(int member) => _leadership?.RestoredUpTo(member);
+
     /// <summary>Transfers leadership to a member once it has the whole log.</summary>
     /// <remarks>If that fails, this member keeps leading, unless it <see cref="AvoidsLeading"/>.</remarks>
     public void TransferLeadership(int member)

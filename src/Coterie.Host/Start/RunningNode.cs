@@ -489,6 +489,7 @@ internal sealed partial class RunningNode : IAsyncDisposable
         Repair = options.Repair,
         Trees = options.Trees,
         Leaves = new() { LeavesMax = CacheSizes.LeavesBeside(options.BlockCacheBytes) },
+        Groups = new() { HeldLogBytesMax = options.BlockCacheBytes },
         Outliers = options.Outliers,
         Formats = options.Formats,
         DynamoMode = options.Dynamo?.Mode ?? default,

@@ -319,6 +319,7 @@ internal sealed class GroupMember : IAsyncDisposable
         using (_context.Gate.Enter())
         {
             _context.IsStopped = true;
+            _driver.HoldLog(0);
             State.SweepPermits.Removing();
             State.Snapshots.End();
         }

@@ -32,6 +32,9 @@ internal sealed class RaftDriver(
     /// <summary>A bit for each member whose last message said that it is unfit to lead.</summary>
     private ulong _unfit;
 
+    /// <summary>This log's share of <see cref="HeldLogs"/>.</summary>
+    private long _heldBytes;
+
     public long LeaderChanges { get; private set; }
 
     /// <summary>True if no write of a term, vote or entry is pending.</summary>
@@ -91,7 +94,24 @@ internal sealed class RaftDriver(
         }
     }
 
-    public void ShortenLog() => LogShortening.IfLong(member.Core.Log, state.SweepPermits.Permit(), member.Stamps.Greatest, member.Store, member.Parts);
+    /// <summary>
+    /// Compacts the log. A leader keeps the entries that a live member needs after its fetch, as far as memory allows. Otherwise a fetch
+    /// that takes longer than the log lasts would be followed by another, without end.
+    /// </summary>
+    public void ShortenLog()
+    {
+        var (log, options, needed) = (member.Core.Log, member.Parts.Options, RestoredUpTo());
+        var hasRoom = HoldLog(needed is null ? 0 : Math.Max(0, log.Bytes - options.LogBytesMax)) <= options.HeldLogBytesMax;
+        var limit = hasRoom ? needed ?? log.LastIndex : log.LastIndex;
+        LogShortening.IfLong(log, limit, state.SweepPermits.Permit(), member.Stamps.Greatest, member.Store, member.Parts);
+    }
+
+    /// <summary>Sets the bytes that the log keeps for other members, and returns those of all this node's logs.</summary>
+    public long HoldLog(long bytes)
+    {
+        (var change, _heldBytes) = (bytes - _heldBytes, bytes);
+        return member.Parts.HeldLogs.Change(change);
+    }
 
     /// <summary>Hands leadership over if another member should lead.</summary>
     public void PlaceLeader()
@@ -157,6 +177,21 @@ internal sealed class RaftDriver(
             _lastLeader = leader;
             LeaderChanges++;
         }
+    }
+
+    /// <summary>The least <see cref="RaftCore.RestoredUpTo"/> of the live members.</summary>
+    private long? RestoredUpTo()
+    {
+        long? least = null;
+        for (var other = 0; other < member.Group.Roster.Nodes.Length; other++)
+        {
+            if (member.Core.RestoredUpTo(other) is { } index && member.NodeAt(other) is { } node && member.Parts.Liveness.IsAlive(node))
+            {
+                least = Math.Min(least ?? index, index);
+            }
+        }
+
+        return least;
     }
 
     private bool IsTiebreaker(int other) => member.NodeAt(other) is { } node && member.Parts.IsTiebreaker(node);

@@ -19,6 +19,9 @@ public sealed record GroupOptions
     /// <summary>The log size above which the log is compacted. Compaction drops the applied entries in the log's older half.</summary>
     public long LogBytesMax { get; init; } = 64 * 1024 * 1024;
 
+    /// <summary>The most bytes by which a node's logs together exceed their size, for members that fetch their rows.</summary>
+    public long HeldLogBytesMax { get; init; } = 1024 * 1024 * 1024;
+
     /// <summary>Identifies a row by its key, so that only compare-and-sets of different rows share a turn. Tests replace it.</summary>
     public Func<ReadOnlySpan<byte>, ulong> RowHash { get; init; } = static key => XxHash3.HashToUInt64(key);
 }

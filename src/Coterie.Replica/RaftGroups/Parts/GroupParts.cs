@@ -28,6 +28,8 @@ public sealed record GroupParts
 
     public required ClosedGroups Closed { get; init; }
 
+    internal HeldLogs HeldLogs { get; } = new();
+
     /// <summary>The incarnation that this node took when it last lost writes; 0 if it never has.</summary>
     public required long LastLoss { get; init; }
 

@@ -28,7 +28,8 @@ internal sealed class LogShortening(GroupStore store, LogPosition before, Member
     public int Bytes => 64;
 
     /// <summary>Compacts the log if it is too large. A small log is kept, so that a member can catch up after an absence.</summary>
-    public static void IfLong(RaftLog log, SweepPermit applied, long stamp, GroupStore store, GroupParts parts)
+    /// <param name="limit">The last entry that may be dropped.</param>
+    public static void IfLong(RaftLog log, long limit, SweepPermit applied, long stamp, GroupStore store, GroupParts parts)
     {
         // Do not compact while applied entries are not yet in the log on disk, or while a split is pending: lagging members need its entry.
         if (log.Bytes <= parts.Options.LogBytesMax || applied.Index > log.Stable || parts.GroupTables.DividedSince(store.Group) is not null)
@@ -36,7 +37,7 @@ internal sealed class LogShortening(GroupStore store, LogPosition before, Member
             return;
         }
 
-        var index = Math.Min(applied.Index, log.Before.Index + ((log.LastIndex - log.Before.Index) / 2));
+        var index = Math.Min(Math.Min(limit, applied.Index), log.Before.Index + ((log.LastIndex - log.Before.Index) / 2));
         if (index > log.Before.Index)
         {
             log.DropUpTo(index);
