@@ -2,6 +2,7 @@ using System.Buffers;
 using Coterie.Dynamo;
 using Coterie.Dynamo.Tables;
 using Coterie.Simulator.Client;
+using Coterie.Simulator.Cluster;
 using Coterie.Simulator.Mistakes;
 using Coterie.Storage;
 

@@ -49,6 +49,17 @@ public sealed class MachineFaultTests
     }
 
     [Fact]
+    public void A_throttled_link_keeps_its_rate_in_one_direction_until_it_is_healed()
+    {
+        var connection = Connect();
+        _simulation.Network.Throttle(_client.Address, Server.Address, rate: 2_000);
+        Assert.InRange(TimeToArrive(connection.Output, _accepted!.Input, bytes: 10_000).TotalSeconds, 5, 5.1);
+        Assert.InRange(TimeToArrive(_accepted.Output, connection.Input, bytes: 10_000).TotalSeconds, 0, 0.1);
+        _simulation.Network.Heal(_client.Address, Server.Address);
+        Assert.InRange(TimeToArrive(connection.Output, _accepted.Input, bytes: 10_000).TotalSeconds, 0, 0.1);
+    }
+
+    [Fact]
     public void Only_one_side_of_a_half_open_connection_sees_a_reset()
     {
         var connection = Connect();
@@ -73,15 +84,15 @@ public sealed class MachineFaultTests
         return Task.CompletedTask;
     }
 
-    private TimeSpan TimeToArrive(System.IO.Pipelines.PipeWriter from, System.IO.Pipelines.PipeReader to)
+    private TimeSpan TimeToArrive(System.IO.Pipelines.PipeWriter from, System.IO.Pipelines.PipeReader to, int bytes = 1)
     {
         var begun = _simulation.Now;
         _simulation.Run(
             _client,
             async () =>
             {
-                await from.WriteAsync(new byte[] { 1 });
-                var read = await to.ReadAsync();
+                await from.WriteAsync(new byte[bytes]);
+                var read = await to.ReadAtLeastAsync(bytes);
                 to.AdvanceTo(read.Buffer.End);
             },
             TimeSpan.FromMinutes(10));

@@ -2,12 +2,13 @@ using Coterie.Simulator.Faults;
 using Coterie.Simulator.Mistakes;
 using Coterie.Simulator.Swarm;
 using Coterie.Simulator.Tests.Runs;
+using Coterie.Storage;
 
 namespace Coterie.Simulator.Tests.Swarm;
 
 /// <summary>
-/// Tests that swarm runs find the ways in which version 0.11.0 lost writes. Each test tries only the seeds whose plans have the
-/// features, faults and layouts that it names.
+/// Tests that swarm runs find the ways in which version 0.11.0 lost writes, and that the workloads which only the swarm runs can fail.
+/// Each test tries only the seeds whose plans have the features, faults and layouts that it names.
 /// </summary>
 public sealed class SwarmMistakeTests
 {
@@ -53,4 +54,14 @@ public sealed class SwarmMistakeTests
             [Feature.Projection, Layout.OneDatacenter, Layout.ThreeCopies, Layout.WithoutHints],
             3000,
             "a later read at QUORUM lacks it");
+
+    [Fact]
+    public void A_changed_table_that_lacks_rows_is_found() =>
+        new SwarmRun { Cluster = new() { Engine = static engine => new DroppedWrites(engine, StorageArea.Data) } }
+            .MustBeFound([Feature.TableChanges, Layout.OneDatacenter, Layout.OneCopy], 500, "lacks the acknowledged row");
+
+    [Fact]
+    public void A_search_that_misses_indexed_rows_is_found() =>
+        new SwarmRun { Cluster = new() { Engine = static engine => new DroppedWrites(engine, StorageArea.Indexes) } }
+            .MustBeFound([Feature.IndexedRows, Layout.OneDatacenter], 500, "misses insert");
 }

@@ -1,4 +1,3 @@
-using Coterie.Simulator.Mistakes;
 using Coterie.Storage;
 
 namespace Coterie.Simulator.Cluster;
@@ -19,7 +18,7 @@ public sealed class DiskSpace(Probes probes)
         // An upper bound of the store's size, because measuring it reads every entry.
         private long _usedMax = long.MaxValue / 2;
 
-        public override bool IsRunningFull => ApproximateBytes() > disk.Capacity * RunningFull;
+        public override bool IsRunningFull => disk.Capacity is { } capacity && ApproximateBytes() > capacity * RunningFull;
 
         public override ValueTask CommitAsync(StorageBatch batch)
         {

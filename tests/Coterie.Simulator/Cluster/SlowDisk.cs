@@ -1,5 +1,3 @@
-using System.Buffers;
-using Coterie.Model.Formats;
 using Coterie.Storage;
 
 namespace Coterie.Simulator.Cluster;
@@ -17,45 +15,29 @@ public sealed class SlowDisk
 
     internal IStorageEngine Wrap(IStorageEngine engine, TimeProvider time) => new Engine(this, engine, time);
 
-    private sealed class Engine(SlowDisk disk, IStorageEngine inner, TimeProvider time) : IStorageEngine
+    private sealed class Engine(SlowDisk disk, IStorageEngine inner, TimeProvider time) : WrappedEngine(inner)
     {
-        public FormatLevel Format => inner.Format;
+        public override ValueTask CommitAsync(StorageBatch batch) =>
+            disk.SyncDelay > TimeSpan.Zero && batch.IsSynced ? CommitLateAsync(batch) : Inner.CommitAsync(batch);
 
-        public ValueTask CommitAsync(StorageBatch batch) =>
-            disk.SyncDelay > TimeSpan.Zero && batch.IsSynced ? CommitLateAsync(batch) : inner.CommitAsync(batch);
-
-        public bool TrySchedule(IStorageWork work)
+        public override bool TrySchedule(IStorageWork work)
         {
             if (disk.ReadDelay == TimeSpan.Zero)
             {
-                return inner.TrySchedule(work);
+                return Inner.TrySchedule(work);
             }
 
             _ = RunLateAsync(work);
             return true;
         }
 
-        public GetResult Get(StorageArea area, ReadOnlySpan<byte> key, IBufferWriter<byte> destination, bool cachedOnly) =>
-            inner.Get(area, key, destination, cachedOnly);
-
-        public IStorageCursor Scan(StorageArea area, ReadOnlySpan<byte> lower, ReadOnlySpan<byte> upper, bool reverse) =>
-            inner.Scan(area, lower, upper, reverse);
-
-        public IStorageCursor ScanCached(StorageArea area, ReadOnlySpan<byte> lower, ReadOnlySpan<byte> upper, bool reverse) =>
-            inner.ScanCached(area, lower, upper, reverse);
-
-        public IEngineSnapshot OpenSnapshot() => inner.OpenSnapshot();
-
-        public ValueTask RaiseFormatAsync(FormatLevel level) => inner.RaiseFormatAsync(level);
-
-        public long ApproximateBytes() => inner.ApproximateBytes();
-
-        public ValueTask DisposeAsync() => inner.DisposeAsync();
+        public override IStorageCursor ScanCached(StorageArea area, ReadOnlySpan<byte> lower, ReadOnlySpan<byte> upper, bool reverse) =>
+            Inner.ScanCached(area, lower, upper, reverse);
 
         private async ValueTask CommitLateAsync(StorageBatch batch)
         {
             await WaitAsync(() => disk.SyncDelay);
-            await inner.CommitAsync(batch);
+            await Inner.CommitAsync(batch);
         }
 
         private async Task RunLateAsync(IStorageWork work)

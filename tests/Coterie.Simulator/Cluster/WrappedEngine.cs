@@ -2,9 +2,9 @@ using System.Buffers;
 using Coterie.Model.Formats;
 using Coterie.Storage;
 
-namespace Coterie.Simulator.Mistakes;
+namespace Coterie.Simulator.Cluster;
 
-/// <summary>Forwards all calls to another storage engine. A planted mistake overrides the methods it breaks.</summary>
+/// <summary>Forwards all calls to another storage engine. A faulty disk or a planted mistake overrides some of them.</summary>
 public abstract class WrappedEngine(IStorageEngine inner) : IStorageEngine
 {
     public FormatLevel Format => inner.Format;
@@ -26,7 +26,7 @@ public abstract class WrappedEngine(IStorageEngine inner) : IStorageEngine
 
     public virtual IEngineSnapshot OpenSnapshot() => inner.OpenSnapshot();
 
-    public bool TrySchedule(IStorageWork work) => inner.TrySchedule(work);
+    public virtual bool TrySchedule(IStorageWork work) => inner.TrySchedule(work);
 
     public ValueTask RaiseFormatAsync(FormatLevel level) => inner.RaiseFormatAsync(level);
 

@@ -34,6 +34,7 @@ public sealed class FaultPlan
         _random = cluster.Simulation.RandomStream("faults");
         _losses = new LossRule(cluster, options.SparesDatacenters);
         Upgrade = new RollingUpgrade(cluster, _random, Note);
+        var members = new MemberFaults(this, cluster, options, _random, _losses);
         _faults =
         [
             (FaultKind.Kill, options.Kill, () => Crash(Draw(), silent: false)),
@@ -54,20 +55,20 @@ public sealed class FaultPlan
             (FaultKind.Away, options.Away, () => SendAway(Draw())),
             (FaultKind.LoseStore, options.LoseStore, () => LoseStore(Draw())),
             (FaultKind.CutDatacenter, options.CutDatacenter, () => CutDatacenter(Draw())),
-            (FaultKind.Join, options.Join, Join),
-            (FaultKind.Leave, options.Leave, () => Leave(Draw())),
-            (FaultKind.Keep, options.Keep, Keep),
-            (FaultKind.Remove, options.Remove, Remove),
-            (FaultKind.Alter, options.Alter, Alter),
-            (FaultKind.ChangeRack, options.ChangeRack, () => ChangeRack(Draw())),
+            (FaultKind.Join, options.Join, members.Join),
+            (FaultKind.Leave, options.Leave, () => members.Leave(Draw())),
+            (FaultKind.Keep, options.Keep, members.Keep),
+            (FaultKind.Remove, options.Remove, members.Remove),
+            (FaultKind.Alter, options.Alter, members.Alter),
+            (FaultKind.ChangeRack, options.ChangeRack, () => members.ChangeRack(Draw())),
             (FaultKind.ClockAhead, options.ClockAhead, () => SetClockAhead(Draw())),
             (FaultKind.OldDisk, options.OldDisk, RevertDisk),
-            (FaultKind.InterruptedLeave, options.InterruptedLeave, InterruptLeave),
+            (FaultKind.InterruptedLeave, options.InterruptedLeave, members.InterruptLeave),
             (FaultKind.Throttle, options.Throttle, () => Throttle(Draw(), Draw())),
             (FaultKind.SmallDisk, options.SmallDisk, () => ShrinkDisk(Draw())),
             (FaultKind.SickNode, options.SickNode, () => Sicken(Draw(), Sicknesses)),
             (FaultKind.WrongClock, options.WrongClock, () => Sicken(Draw(), [SicknessKind.ClockAhead, SicknessKind.ClockBehind])),
-            (FaultKind.AlterDatacenters, options.AlterDatacenters, AlterDatacenters),
+            (FaultKind.AlterDatacenters, options.AlterDatacenters, members.AlterDatacenters),
             (FaultKind.Upgrade, options.Upgrade, Upgrade.Step),
         ];
         _faults = Array.FindAll(_faults, fault => fault.Weight > 0 && options.Only?.Contains(fault.Kind) != false);
@@ -164,7 +165,7 @@ public sealed class FaultPlan
 
     private SimulatedNode Draw() => _cluster.Nodes[_random.Next(_cluster.Nodes.Count)];
 
-    private void Crash(SimulatedNode node, bool silent)
+    internal void Crash(SimulatedNode node, bool silent)
     {
         if (node.Machine.Process is not null)
         {
@@ -338,7 +339,7 @@ public sealed class FaultPlan
         Note($"froze the clock of {node.Machine.Name}");
     }
 
-    private void SendAway(SimulatedNode node)
+    internal void SendAway(SimulatedNode node)
     {
         if (_awayUntil.TryGetValue(node.Number, out var until) && until > _cluster.Simulation.NowTicks)
         {
@@ -367,7 +368,8 @@ public sealed class FaultPlan
         }
     }
 
-    private bool CanLose(SimulatedNode node) => (!_options.SparesBatches || _losses.CanFinishBatchesWithout(node)) && _losses.CanLose(node);
+    internal bool CanLose(SimulatedNode node) =>
+        (!_options.SparesBatches || _losses.CanFinishBatchesWithout(node)) && _losses.CanLose(node);
 
     /// <summary>Keeps a copy of one node's present store, for <see cref="RevertDisk"/>.</summary>
     private void CopyDisk()
@@ -397,7 +399,7 @@ public sealed class FaultPlan
             node.Crash(silent: false);
         }
 
-        _cluster.Nodes.ToList().ForEach(Repair);
+        RepairAll();
         _cluster.Simulation.RunFor(OldDiskNoticed);
         if (!_cluster.Nodes.Contains(node) || !AreAllWhole || !CanLose(node) || !_losses.CanSetAside(node))
         {
@@ -419,132 +421,6 @@ public sealed class FaultPlan
         }
     }
 
-    private void Join()
-    {
-        if (_cluster.Nodes.Count < _options.NodesMax)
-        {
-            Note($"joined {_cluster.Join().Machine.Name}");
-        }
-    }
-
-    private void Leave(SimulatedNode node)
-    {
-        if (MayLeave(node) && _cluster.Leave(node))
-        {
-            Note($"asked {node.Machine.Name} to leave");
-        }
-    }
-
-    /// <summary>Clients know only the first nodes, so those must stay.</summary>
-    private bool MayLeave(SimulatedNode node) =>
-        node.Number > _options.NodesMin && _cluster.Nodes.Count > _options.NodesMin && _losses.CanLeave(node);
-
-    private void InterruptLeave()
-    {
-        var holders = _cluster.Nodes
-            .Where(node => node.Node is { BatchesHeld: > 0 } or { HintsWaiting.Count: > 0 } && MayLeave(node))
-            .ToList();
-        if (holders.Count == 0)
-        {
-            return;
-        }
-
-        var node = holders[_random.Next(holders.Count)];
-        Leave(node);
-        if (_random.Chance(0.3))
-        {
-            _cluster.Simulation.RunFor(_random.Between(TimeSpan.Zero, _options.PauseMax));
-        }
-
-        SendAway(node);
-        if (_random.Chance(0.6))
-        {
-            // A move takes a dozen seconds without faults. Amid them, it would seldom end while the node is away.
-            _cluster.Nodes.ToList().ForEach(Repair);
-            _cluster.Simulation.RunFor(_options.AwayMax);
-        }
-    }
-
-    private void Keep()
-    {
-        var told = _cluster.Nodes.Where(static node => node.WasToldToLeave).ToList();
-        if (told.Count > 0 && told[_random.Next(told.Count)] is var node && _cluster.Keep(node))
-        {
-            Note($"kept {node.Machine.Name}");
-        }
-    }
-
-    /// <summary>Removes one node, and sometimes a second at the same moment.</summary>
-    private void Remove()
-    {
-        RemoveOne();
-        if (_random.Chance(0.3))
-        {
-            RemoveOne();
-        }
-    }
-
-    private void RemoveOne()
-    {
-        // Never remove node 1, which joining nodes contact. Usually skip nodes without tokens too, or they would be picked nearly every time.
-        var metadata = _cluster.Newest;
-        var sparesNew = _random.Chance(0.75);
-        var dispensable = _cluster.Nodes
-            .Where(one => one.Number > 1 && metadata.MemberAt(one.Peer) is { } id && !(sparesNew && metadata.Nodes[id].Tokens.IsEmpty))
-            .Where(CanLose)
-            .ToList();
-        if (dispensable.Count == 0)
-        {
-            return;
-        }
-
-        var node = dispensable[_random.Next(dispensable.Count)];
-        foreach (var situation in _losses.SituationsOf(node))
-        {
-            _cluster.Probes.Hit(situation);
-        }
-
-        if (node.Machine.Process is { } process && _random.Chance(0.3))
-        {
-            process.Pause();
-        }
-        else
-        {
-            Crash(node, silent: _random.Chance(0.5));
-        }
-
-        // A cluster of minimum size replaces the node instead of shrinking: in a cluster of two, a removal would need both members to agree.
-        var isReplaced = _cluster.Nodes.Count <= _options.NodesMin || _random.Chance(0.5);
-        var noticedAfter = _random.Chance(0.5) ? TimeSpan.Zero : _random.Between(TimeSpan.Zero, _options.UnnoticedMax);
-        _cluster.GiveUp(node, isReplaced, noticedAfter, _random.Between(TimeSpan.Zero, _options.AwayMax));
-        Note($"{(isReplaced ? "replaced" : "removed")} {node.Machine.Name}");
-    }
-
-    private void Alter()
-    {
-        var copies = _options.CopiesMin + _random.Next(_options.CopiesMax - _options.CopiesMin + 1);
-        if (_cluster.Alter(copies))
-        {
-            Note($"asked for {copies} copies");
-        }
-    }
-
-    private void AlterDatacenters()
-    {
-        var hasCopies = _options.KeepsDatacenters || _random.Chance(0.5);
-        if (_cluster.AlterCopiesIn(_options.AlteredDatacenter, hasCopies))
-        {
-            Note($"{(hasCopies ? "added" : "withdrew")} the copies in {_options.AlteredDatacenter}");
-        }
-    }
-
-    private void ChangeRack(SimulatedNode node)
-    {
-        Crash(node, silent: false);
-        node.Rack = $"rack{_random.Next(_options.Racks) + 1}";
-        Note($"carried {node.Machine.Name} to {node.Rack}");
-    }
-
     private void CutDatacenter(SimulatedNode one)
     {
         foreach (var inside in _cluster.Nodes.Where(node => node.Datacenter == one.Datacenter))
@@ -557,6 +433,8 @@ public sealed class FaultPlan
 
         Note($"isolated {one.Datacenter}");
     }
+
+    internal void RepairAll() => _cluster.Nodes.ToList().ForEach(Repair);
 
     private void Repair(SimulatedNode node)
     {

@@ -6,6 +6,7 @@ using Coterie.Model.Messages;
 using Coterie.Model.Time;
 using Coterie.Model.Wire;
 using Coterie.Replica.Deletes;
+using Coterie.Simulator.Cluster;
 using Coterie.Storage;
 
 namespace Coterie.Simulator.Mistakes;

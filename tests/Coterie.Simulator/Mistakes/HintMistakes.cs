@@ -4,6 +4,7 @@ using Coterie.Model.Keys;
 using Coterie.Model.Mutations;
 using Coterie.Model.Rows;
 using Coterie.Model.Time;
+using Coterie.Simulator.Cluster;
 using Coterie.Storage;
 
 namespace Coterie.Simulator.Mistakes;

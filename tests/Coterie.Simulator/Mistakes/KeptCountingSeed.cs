@@ -1,4 +1,5 @@
 using System.Buffers;
+using Coterie.Simulator.Cluster;
 using Coterie.Storage;
 
 namespace Coterie.Simulator.Mistakes;

@@ -1,3 +1,4 @@
+using Coterie.Simulator.Cluster;
 using Coterie.Storage;
 
 namespace Coterie.Simulator.Mistakes;

@@ -1,4 +1,5 @@
 using Coterie.Model.Rows;
+using Coterie.Simulator.Cluster;
 using Coterie.Storage;
 
 namespace Coterie.Simulator.Mistakes;

@@ -1,5 +1,6 @@
 using System.Buffers;
 using Coterie.Replica.Stores;
+using Coterie.Simulator.Cluster;
 using Coterie.Storage;
 
 namespace Coterie.Simulator.Mistakes;

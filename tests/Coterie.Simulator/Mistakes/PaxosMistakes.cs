@@ -2,6 +2,7 @@ using Coterie.Cluster.Consensus.Partitions;
 using Coterie.Cluster.Transport;
 using Coterie.Model.Wire;
 using Coterie.Replica.Paxos;
+using Coterie.Simulator.Cluster;
 using Coterie.Storage;
 
 namespace Coterie.Simulator.Mistakes;

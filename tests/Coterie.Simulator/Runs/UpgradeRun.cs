@@ -69,11 +69,7 @@ public sealed record UpgradeRun : ClusterRun
 
     private static void Restart(SimulatedNode node, FormatLevel program)
     {
-        if (node.Machine.Process is not null)
-        {
-            node.Crash(silent: false);
-        }
-
+        node.Kill();
         node.Program = program;
         node.Start();
     }
