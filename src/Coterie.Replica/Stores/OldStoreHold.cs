@@ -8,7 +8,7 @@ namespace Coterie.Replica.Stores;
 /// aside, and then stops the node.
 /// </summary>
 /// <param name="witness">The member that remembers a later state of the store.</param>
-/// <param name="changed">Called when <see cref="Hold"/> has changed.</param>
+/// <param name="changed">Called when <see cref="Hold"/> may have changed.</param>
 internal sealed class OldStoreHold(StoreWatchParts parts, NodeId witness, Action changed)
 {
     private const string TookWrites = "it took writes while it could not reach all its peers, and may have their only copy";
@@ -32,7 +32,7 @@ internal sealed class OldStoreHold(StoreWatchParts parts, NodeId witness, Action
         while (await ObstacleAsync(cancellationToken) is { } obstacle)
         {
             // One round can fail just because a connection was reopened, so only an obstacle that lasts is reported.
-            if (obstacle == before && obstacle != _obstacle)
+            if (obstacle == before)
             {
                 _obstacle = obstacle;
                 changed();

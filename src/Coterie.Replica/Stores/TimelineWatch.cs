@@ -45,21 +45,28 @@ public sealed class TimelineWatch(StoreWatchParts parts) : BackgroundLoop
             await Task.Delay(2 * parts.Timeout, parts.Cluster.Time, Stopping);
         }
 
+        if (DueChange() is not var (timeline, reason))
+        {
+            return false;
+        }
+
+        await parts.Timeline.SetAsync(timeline);
+        parts.Stop(new TimelineChangedException(reason));
+        return true;
+    }
+
+    private (Timeline Timeline, string Reason)? DueChange()
+    {
         var (metadata, conflicts) = (Metadata, parts.PeerTimelines.Conflicts);
         if (!metadata.IsBootstrapped)
         {
             return conflicts.Select(one => parts.PeerTimelines.Of(one.Peer)).MaxBy(static one => one?.Last.Time) is { } theirs
-                && await ChangeAsync(theirs, "The store is still empty, and its peers are on another timeline.");
+                ? (theirs, "The store is still empty, and its peers are on another timeline.")
+                : null;
         }
 
         return parts.Timeline.With(metadata) is { Pending: not (null or Rollback.Declared) } own && CannotBeRecorded(metadata, conflicts)
-            && await ChangeAsync(own with { Pending = null }, "The store is a snapshot, but too few other nodes have started on it.");
-    }
-
-    private async Task<bool> ChangeAsync(Timeline timeline, string reason)
-    {
-        await parts.Timeline.SetAsync(timeline);
-        parts.Stop(new TimelineChangedException(reason));
-        return true;
+            ? (own with { Pending = null }, "The store is a snapshot, but too few other nodes have started on it.")
+            : null;
     }
 }

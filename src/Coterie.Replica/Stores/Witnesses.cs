@@ -129,7 +129,7 @@ internal sealed class Witnesses(bool isStoreNew)
         && (!IsSettled(witness) || witness.Accuses || IsDisputed || (isStarting && witness.Last.IsChecking));
 
     /// <summary>A record would replace an accuser's evidence, so it gets none.</summary>
-    private bool MayRecord(Witness witness) => Records && !IsInFirstRound && witness is { HasAnswered: true, Accuses: false };
+    private bool MayRecord(Witness witness) => Records && witness is { HasAnswered: true, Accuses: false };
 
     /// <summary>
     /// Returns when the next request to the witness is due. The first request to record this start is due at
