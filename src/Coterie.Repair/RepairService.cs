@@ -189,7 +189,8 @@ public sealed class RepairService : BackgroundLoop
 
             // An incomplete replica is normally compared again early, but not while its ranges move: a new replica is complete once it
             // has compared with enough peers, and the move's next step makes the target due again.
-            _schedule.Ended(target, part.Failure is null && (!part.End.IsRefilling || target.Group.IsMoving), Now);
+            var succeeded = part.Failure is null && (!part.End.IsRefilling || target.Group.IsMoving);
+            _schedule.Ended(target, succeeded, Now, wasTooSoon: part is { Failure: null, End.Counts: false });
         }
     }
 

@@ -187,6 +187,19 @@ public sealed class RepairScheduleTests
         Assert.Equal([Node(3), Node(2), First.Peer], ComparedAt(At(1)));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_comparison_that_was_too_soon_for_a_move_lets_longer_overdue_targets_go_first(bool wasTooSoon)
+    {
+        var awaited = Joining(peers: [2, 3, 4], leaving: 3);
+        Update(At(0), [First, .. awaited]);
+        Array.ForEach(awaited, target => _schedule.Ended(target, succeeded: true, At(1), wasTooSoon));
+        Update(At(2), [First, .. awaited]);
+
+        Assert.Equal(wasTooSoon, Next(At(3)) == First);
+    }
+
     [Fact]
     public void Existing_replicas_of_a_moving_range_compare_an_interval_later()
     {

@@ -26,7 +26,8 @@ internal sealed class RepairSchedule(NodeId self, RepairOptions options)
         foreach (var target in targets)
         {
             var known = before.GetValueOrDefault(target.Key);
-            Enqueue(_entries[target.Key] = new Entry(target) { Due = known?.Due ?? now, IsNew = known?.IsNew ?? true });
+            var entry = new Entry(target) { Due = known?.Due ?? now, IsNew = known?.IsNew ?? true, WasTooSoon = known?.WasTooSoon == true };
+            Enqueue(_entries[target.Key] = entry);
         }
 
         _byRanges = _entries.Values.ToLookup(RangesOf);
@@ -66,12 +67,14 @@ internal sealed class RepairSchedule(NodeId self, RepairOptions options)
         RequeueRangesOf(relay);
     }
 
-    public void Ended(RepairTarget target, bool succeeded, TimeSpan now)
+    /// <param name="wasTooSoon">Whether the comparison ran to its end but did not count.</param>
+    public void Ended(RepairTarget target, bool succeeded, TimeSpan now, bool wasTooSoon = false)
     {
         if (_entries.TryGetValue(target.Key, out var entry))
         {
             entry.Due = now + (entry.Class.IsAwaited ? options.AwaitedRetryPause : succeeded ? options.Interval : options.RetryPause);
             entry.IsNew &= !succeeded;
+            entry.WasTooSoon = wasTooSoon;
             Requeue(entry);
         }
     }
@@ -93,9 +96,8 @@ internal sealed class RepairSchedule(NodeId self, RepairOptions options)
 
     private static (StorageId, UInt128) RangesOf(Entry entry) => entry.Target.TableRanges;
 
-    private static bool IsBefore(Entry left, Entry right) => left.Class.Rank == right.Class.Rank
-        ? ByTurn.Compare(left, right) < 0
-        : (left.Class.Rank ?? int.MaxValue) < (right.Class.Rank ?? int.MaxValue);
+    private static bool IsBefore(Entry left, Entry right) =>
+        left.Priority == right.Priority ? ByTurn.Compare(left, right) < 0 : left.Priority < right.Priority;
 
     /// <summary>A comparison with one peer changes what the move needs from the other peers of the same rows.</summary>
     private void RequeueRangesOf(RepairTarget target)
@@ -134,6 +136,14 @@ internal sealed class RepairSchedule(NodeId self, RepairOptions options)
 
         /// <summary>Whether the target has not been compared successfully yet.</summary>
         public required bool IsNew { get; set; }
+
+        public required bool WasTooSoon { get; set; }
+
+        /// <summary>
+        /// The lowest goes first. A move's comparison that was too soon loses its rank, because it may be waiting for a refill. With many
+        /// tables, its repetitions would otherwise leave no turn for that refill's comparisons.
+        /// </summary>
+        public int Priority => Class.Rank is { } rank && !WasTooSoon ? rank : int.MaxValue;
 
         /// <summary>The entry's queue. It changes only while the entry is in none.</summary>
         public TargetClass Class { get; set; }
