@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using Coterie.Cluster.Membership;
 using Coterie.Cluster.Metadata.View;
 using Coterie.Cluster.Transport;
@@ -126,7 +125,7 @@ internal sealed class StoreFixture : IMetadataView, IDisposable
 
     /// <summary>Records the result of a handshake with a peer on another timeline.</summary>
     public void Meet(NodeId peer, TimelineConflict conflict, Timeline theirs = default) =>
-        Run(() => Record(_peerTimelines, peer, theirs, conflict));
+        Run(() => _peerTimelines.Record(peer, theirs, conflict));
 
     /// <summary>Sends the node a peer's request.</summary>
     public WitnessReply Ask(NodeId from, StorePosition position = default, NodeId foundOldBy = default)
@@ -136,7 +135,7 @@ internal sealed class StoreFixture : IMetadataView, IDisposable
         return reply;
     }
 
-    public bool MaySend(NodeId peer, Verb verb = Verb.Mutate) => MaySend(_gate, peer, verb);
+    public bool MaySend(NodeId peer, Verb verb = Verb.Mutate) => _gate.MaySend(peer, verb);
 
     public void TakeWrite()
     {
@@ -153,13 +152,6 @@ internal sealed class StoreFixture : IMetadataView, IDisposable
     }
 
     public void Dispose() => StopLoops();
-
-    // Only the transport calls these two, so they are internal to its project.
-    [UnsafeAccessor(UnsafeAccessorKind.Method)]
-    private static extern bool MaySend(StoreGate gate, NodeId peer, Verb verb);
-
-    [UnsafeAccessor(UnsafeAccessorKind.Method)]
-    private static extern void Record(PeerTimelines timelines, NodeId peer, Timeline? timeline, TimelineConflict conflict);
 
     private void StopLoops() => Array.ForEach(_loops, loop => Complete(async () => await loop.DisposeAsync()));
 
