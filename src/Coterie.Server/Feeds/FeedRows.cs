@@ -71,10 +71,13 @@ internal sealed class FeedRows(ExecutionServices services, KeyspaceSchema keyspa
     }
 
     /// <exception cref="FeedUnavailableException">The write may not be on a majority.</exception>
-    public async Task WriteAsync(TableSchema table, Token token, ReadOnlyMemory<byte> mutation)
+    public async Task WriteAsync(TableSchema table, Token token, ReadOnlyMemory<byte> mutation) =>
+        FeedUnavailableException.ThrowUnlessSuccess(await TryWriteAsync(table, token, mutation));
+
+    public async Task<RequestOutcome> TryWriteAsync(TableSchema table, Token token, ReadOnlyMemory<byte> mutation)
     {
         var request = new WriteRequest(keyspace, table, token, mutation, _quorum, services.Timeouts.WriteOf(mutation.Length), WantReport: false);
-        FeedUnavailableException.ThrowUnlessSuccess((await services.Coordinators.Writes.WriteAsync(request)).Outcome);
+        return (await services.Coordinators.Writes.WriteAsync(request)).Outcome;
     }
 
     /// <summary>Sends a pending write to its table again. Returns whether a majority has it now.</summary>

@@ -63,7 +63,14 @@ internal sealed class PendingWrites(FeedRows rows)
     {
         foreach (var some in ByPartition(keys).Chunk(RequestsAtOnce))
         {
-            await Task.WhenAll(some.Select(ofOne => rows.WriteAsync(rows.Feed.Pending, DataKey.TokenOf(ofOne[0]), PendingRow.Deletion(ofOne, rows.Now))));
+            // Repeat only the failed deletions, as long as any succeed. A busy replica may never accept all of them at once.
+            for (var left = some; left.Length > 0;)
+            {
+                var outcomes = await Task.WhenAll(left.Select(ofOne =>
+                    rows.TryWriteAsync(rows.Feed.Pending, DataKey.TokenOf(ofOne[0]), PendingRow.Deletion(ofOne, rows.Now))));
+                FeedUnavailableException.ThrowUnlessSuccess(outcomes.MaxBy(static outcome => outcome.IsSuccess));
+                left = [.. left.Where((_, i) => !outcomes[i].IsSuccess)];
+            }
         }
     }
 

@@ -15,8 +15,8 @@ internal static class SmallLimits
     /// <summary>The most rows that a workload's condition reads. They must fit in one page.</summary>
     private const int ConditionRows = 16;
 
-    /// <summary>The requests that a feed's sequencer sends at once. Its round starts again if one of them is refused.</summary>
-    private const int SequencerRequests = 256;
+    /// <summary>The requests that leave a feed's sequencers room beside the clients, and keep up with them.</summary>
+    private const int SequencerRequests = 16;
 
     private static readonly Feature[] WithFeeds =
         [Feature.Feed, Feature.Projection, Feature.LeaderFeed, Feature.LeaderItems, Feature.Events];
