@@ -143,14 +143,26 @@ public sealed record SwarmRun : ClusterRun
         }
 
         var injected = faults.Injected.ToList();
+        var early = workloads.FindAll(workload => plan.Has(FaultKind.TakeOver) && HasLeaderFeed(workload.Placed.Run));
+        var met = Check(cluster, early, report);
+        if (report.Wrong is not null)
+        {
+            return;
+        }
+
         if (plan.Has(FaultKind.TakeOver) && new LostMajority(cluster, PassingFaultsOf(cluster, faults, plan)).TryRun(2.5 * RepairInterval))
         {
             injected.Add(FaultKind.TakeOver);
         }
 
-        report.Pairs = Pair.Of(Check(cluster, workloads, report), injected, plan.Layouts);
+        met.UnionWith(Check(cluster, workloads.FindAll(workload => !early.Contains(workload)), report));
+        report.Pairs = Pair.Of(met, injected, plan.Layouts);
         use.Observe();
     }
+
+    /// <summary>A takeover makes the earlier records of such a feed or stream unreadable, so its workload is checked before it.</summary>
+    private static bool HasLeaderFeed(WorkloadRun run) =>
+        run is FeedRun { Workload.IsLeaderBased: true } or EventRun { IsLeaderBased: true } or ItemRun { Workload.HasStream: true };
 
     /// <summary>Checks the workloads until one fails. Returns the features that were checked and had successful requests.</summary>
     private static HashSet<Feature> Check(SimulatedCluster cluster, List<Running> workloads, RunReport report)

@@ -1,5 +1,4 @@
 using System.Net;
-using Coterie.Model.Feeds;
 using Coterie.Simulator.Checkers;
 using Coterie.Simulator.Client;
 using Coterie.Simulator.Cluster;
@@ -169,7 +168,7 @@ public sealed class FeedWorkload
         var select = new CqlRequest($"SELECT v FROM {Table} WHERE p = {record.P} AND c = {record.C}", Quorum);
         var answer = await Clients.QueryAsync(connection, select, RequestTimeout);
         var write = _writes[record.Write!.Value - 1];
-        if (answer.Outcome == CqlOutcome.Ok && write.HasMajorityRule && !_options.HasBreaks && !MayBeLost(write))
+        if (answer.Outcome == CqlOutcome.Ok && !_options.HasBreaks && !MayBeLost(write))
         {
             _cluster.Probes.Hit("row of a record read at QUORUM");
             _missingRow ??= answer.Rows.Count == 0 ? $"a record has no row at QUORUM: {record}" : null;
@@ -214,10 +213,7 @@ public sealed class FeedWorkload
 
     private Write NewWrite(int partition)
     {
-        _writes.Add(new Write(_writes.Count + 1, partition, DisksLost, _switch.Period)
-        {
-            HasMajorityRule = _options.IsLeaderBased || _cluster.Newest.FormatLevel >= FeedOptions.MajoritySince,
-        });
+        _writes.Add(new Write(_writes.Count + 1, partition, DisksLost, _switch.Period));
         return _writes[^1];
     }
 
@@ -240,8 +236,5 @@ public sealed class FeedWorkload
     private sealed record Write(int Number, int Partition, long DisksLost, int? Period)
     {
         public Fate Fate { get; set; }
-
-        /// <summary>Whether it may get its record only once a majority has its row.</summary>
-        public bool HasMajorityRule { get; init; }
     }
 }
