@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Coterie.Cluster;
 using Coterie.Cluster.Transport;
 using Coterie.Model.Keys;
@@ -194,8 +193,8 @@ public sealed class HintReplayer : BackgroundLoop
         }
 
         var placed = _cluster.Maps.Metadata.Epoch;
-        var (hints, mutations, copies) = Examine(target, chunk);
-        if (!await TryForwardAsync(mutations, copies))
+        var (hints, mutations, routes) = Examine(target, chunk);
+        if (!await TrySendToSourcesAsync(mutations, routes, placed) || !await TryForwardAsync(mutations, routes))
         {
             return (ChunkEnd.Troubled, 0);
         }
@@ -216,12 +215,33 @@ public sealed class HintReplayer : BackgroundLoop
         return (forgotten && !progress.Core.MustBackOff ? ChunkEnd.Through : ChunkEnd.Troubled, operation.SentBytes);
     }
 
+    /// <summary>Sends each hint for a joining replica to its <see cref="HintRoute.Sources"/> in turn, until one takes it.</summary>
+    private async Task<bool> TrySendToSourcesAsync(ReadOnlyMemory<byte>[] mutations, HintRoute?[] routes, Epoch placed)
+    {
+        var sending = routes.Index().Where(static one => one.Item is { Sources.IsEmpty: false }).Select(one => TrySendAsync(one.Index));
+        return Array.TrueForAll(await Task.WhenAll(sending), static isTaken => isTaken);
+
+        async Task<bool> TrySendAsync(int hint)
+        {
+            foreach (var source in routes[hint]!.Value.Sources.Where(_cluster.Liveness.IsAlive))
+            {
+                var reply = await _cluster.Messenger.AskAsync(source, Verb.Replay, mutations[hint].Span, ReplyTimeout, placed, default);
+                if (reply.Status is ReplyStatus.Ok or ReplyStatus.Stale)
+                {
+                    return true;
+                }
+            }
+
+            return false;
+        }
+    }
+
     /// <summary>Copies hints for moved or moving rows to the new replicas before deletion: at ANY, a hint may be the only copy.</summary>
-    private async Task<bool> TryForwardAsync(ReadOnlyMemory<byte>[] mutations, ImmutableArray<NodeId>[] copies)
+    private async Task<bool> TryForwardAsync(ReadOnlyMemory<byte>[] mutations, HintRoute?[] routes)
     {
         for (var i = 0; i < mutations.Length; i++)
         {
-            foreach (var replica in copies[i])
+            foreach (var replica in routes[i]?.Copies ?? [])
             {
                 if (!await AwaitedHint.StoreAsync(_hints, replica, mutations[i]))
                 {
@@ -234,11 +254,11 @@ public sealed class HintReplayer : BackgroundLoop
     }
 
     /// <summary>Decodes a chunk. Marks hints to be dropped if they are damaged or too old, their table is gone, or the row moved.</summary>
-    private (ReplayHint[] Hints, ReadOnlyMemory<byte>[] Mutations, ImmutableArray<NodeId>[] Copies) Examine(NodeId target, HintChunk chunk)
+    private (ReplayHint[] Hints, ReadOnlyMemory<byte>[] Mutations, HintRoute?[] Routes) Examine(NodeId target, HintChunk chunk)
     {
         var hints = new ReplayHint[chunk.Hints.Count];
         var mutations = new ReadOnlyMemory<byte>[hints.Length];
-        var copies = new ImmutableArray<NodeId>[hints.Length];
+        var routes = new HintRoute?[hints.Length];
         for (var i = 0; i < hints.Length; i++)
         {
             var stored = chunk.Hints[i];
@@ -261,11 +281,11 @@ public sealed class HintReplayer : BackgroundLoop
                 drop = HintDrop.Corrupt;
             }
 
-            hints[i] = new ReplayHint(stored.Sequence, HintKey.HintBytes + stored.Record.Length, formed, drop, route is { IsKept: true });
-            copies[i] = route?.Copies ?? [];
+            hints[i] = new ReplayHint(stored.Sequence, HintKey.HintBytes + stored.Record.Length, formed, drop);
+            routes[i] = route;
         }
 
-        return (hints, mutations, copies);
+        return (hints, mutations, routes);
     }
 
     private async Task<bool> ForgetAsync(NodeId target, Progress progress, ReplayEnd end, ReplayHint[] hints)
@@ -349,7 +369,7 @@ public sealed class HintReplayer : BackgroundLoop
         /// <summary>There was nothing to send yet.</summary>
         Empty,
 
-        /// <summary>All hints were sent, and some must be sent again later.</summary>
+        /// <summary>All hints were sent, and the replica deferred some.</summary>
         Deferred,
     }
 

@@ -32,10 +32,7 @@ internal sealed class ReplayCore(int inFlightMax)
     /// <summary>Whether the replica was overloaded or did not reply. The rest of the chunk is not sent, and the next one waits.</summary>
     public bool MustBackOff { get; private set; }
 
-    /// <summary>
-    /// Whether some hint must be sent again later, because it <see cref="ReplayHint.IsKept"/>, or the replica cannot judge it until it is
-    /// complete. Replay goes on, but the chunk must be kept.
-    /// </summary>
+    /// <summary>Whether the replica cannot judge some hint until it is complete. Replay goes on, but the chunk must be kept.</summary>
     public bool AnyDeferred { get; private set; }
 
     public bool IsEnded => InFlight == 0 && (MustBackOff || _next == _hints.Count);
@@ -75,8 +72,7 @@ internal sealed class ReplayCore(int inFlightMax)
         {
             case ReplyStatus.Ok:
                 _anyTaken = true;
-                _done[index] = !_hints[index].IsKept;
-                AnyDeferred |= _hints[index].IsKept;
+                _done[index] = true;
                 break;
             case ReplyStatus.Stale:
                 _done[index] = true;
@@ -147,8 +143,7 @@ internal sealed class ReplayCore(int inFlightMax)
 /// <param name="StoredBytes">Its size in the store, including the key.</param>
 /// <param name="Created">The mutation's creation time, in Unix milliseconds.</param>
 /// <param name="Drop">Why the hint is dropped instead of sent; null to send it.</param>
-/// <param name="IsKept">Whether it may not be deleted yet, even if the replica takes it (<see cref="HintRoute.IsKept"/>).</param>
-internal readonly record struct ReplayHint(ulong Sequence, int StoredBytes, long Created, HintDrop? Drop, bool IsKept = false);
+internal readonly record struct ReplayHint(ulong Sequence, int StoredBytes, long Created, HintDrop? Drop);
 
 /// <summary>The result of replaying a chunk of hints.</summary>
 /// <param name="Count">The length of the chunk's prefix that is done and may be deleted.</param>

@@ -8,12 +8,12 @@ namespace Coterie.Coordinator.Tests.Hints;
 public sealed class HintRouteTests
 {
     [Theory]
-    [InlineData(1, 0, new[] { 1 }, false)]
-    [InlineData(1, 1, new int[0], true)]
-    [InlineData(2, 0, new[] { 2 }, false)]
-    [InlineData(2, 1, new int[0], false)]
-    [InlineData(2, 2, new[] { 1 }, false)]
-    public void A_hint_for_a_moving_row_survives_either_end_of_the_move(int replicas, int target, int[] copies, bool isKept)
+    [InlineData(1, 0, new[] { 1 }, new int[0])]
+    [InlineData(1, 1, new int[0], new[] { 0 })]
+    [InlineData(2, 0, new[] { 2 }, new int[0])]
+    [InlineData(2, 1, new int[0], new int[0])]
+    [InlineData(2, 2, new int[0], new[] { 0, 1 })]
+    public void A_hint_for_a_moving_row_survives_either_end_of_the_move(int replicas, int target, int[] copies, int[] sources)
     {
         var moving = RingVersion.Formed(3, replicas, FormatLevel.Newest).Leave(0)!.BeginMove()!;
 
@@ -21,6 +21,6 @@ public sealed class HintRouteTests
 
         Assert.False(route.HasMoved);
         Assert.Equal(copies, route.Copies.Select(RingVersion.NumberOf));
-        Assert.Equal(isKept, route.IsKept);
+        Assert.Equal(sources, route.Sources.Select(RingVersion.NumberOf));
     }
 }

@@ -47,19 +47,6 @@ public sealed class ReplayCoreTests
     }
 
     [Fact]
-    public void A_kept_hint_is_sent_but_not_deleted()
-    {
-        var core = new ReplayCore(12);
-        core.Begin([.. Hints(3).Select(static (hint, index) => hint with { IsKept = index == 1 })]);
-        Assert.Equal([0, 1, 2], Send(core));
-        Array.ForEach([0, 1, 2], index => core.OnReply(index, ReplyStatus.Ok));
-
-        Assert.Equal(1, core.End(out _).Count);
-        Assert.True(core.AnyDeferred);
-        Assert.False(core.MustBackOff);
-    }
-
-    [Fact]
     public void Only_hints_before_the_first_failure_are_deleted()
     {
         var core = new ReplayCore(4);

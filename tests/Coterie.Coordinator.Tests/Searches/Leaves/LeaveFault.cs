@@ -14,7 +14,7 @@ public enum LeaveFault
     /// <summary>A hint for an outgoing replica is not copied for its successor.</summary>
     NoHintForSuccessor,
 
-    /// <summary>A hint for a future replica acknowledges a write at ANY, and is deleted once delivered. Mended in 0.11.0.</summary>
+    /// <summary>A hint for a future replica acknowledges a write at ANY, and goes only there. Mended in 0.11.0.</summary>
     FutureHintCounts,
 
     /// <summary>A replayed batch is deleted once any replica has each row, also one that is joining. Mended in 0.11.0.</summary>
@@ -41,6 +41,6 @@ public enum LeaveFault
     /// <summary>A batch keeps its id when it is handed over. Mended in 0.13.0.</summary>
     BatchKeepsItsId,
 
-    /// <summary>A hint is deleted once a joining replica has it, although the move can be cancelled. Mended in 0.13.0.</summary>
+    /// <summary>A hint goes only to a joining replica, although the move can be cancelled. Mended in 0.13.0.</summary>
     JoiningTargetSettles,
 }

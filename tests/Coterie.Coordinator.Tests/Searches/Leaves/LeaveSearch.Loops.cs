@@ -51,9 +51,24 @@ internal sealed partial class LeaveSearch
                 {
                     var route = RouteOf(target, own.View);
                     var left = fault == LeaveFault.NoHintForSuccessor && !route.HasMoved ? default : RingVersion.NumbersOf(route.Copies);
+                    left = route.Sources.IsEmpty || fault is LeaveFault.JoiningTargetSettles or LeaveFault.FutureHintCounts
+                        ? left
+                        : RingVersion.NumbersOf(route.Sources);
                     var stage = left.IsEmpty ? JobStage.Delivering : JobStage.Spreading;
                     var read = new Job(target, stage) { Placed = PlacedBy(own), Left = left };
                     yield return new($"{node} reads a hint for {target}", state.With(node, HintLoop, read));
+                }
+
+                break;
+            case { Stage: JobStage.Spreading, Placed: { } placed } job when !RouteOf(job.Item, placed).Sources.IsEmpty:
+                yield return new($"{node} finds no source that takes the hint", state.With(node, HintLoop, null));
+                foreach (var source in job.Left)
+                {
+                    if (Send(state, source, placed, isReplay: true) is { } taken)
+                    {
+                        var delivering = job with { Left = default, Stage = JobStage.Delivering };
+                        yield return new($"{node} sends the hint to {source} too", taken.With(node, HintLoop, delivering));
+                    }
                 }
 
                 break;
@@ -69,10 +84,7 @@ internal sealed partial class LeaveSearch
                 yield return new($"{node} fails to deliver the hint for {job.Item}", state.With(node, HintLoop, null));
                 if (Send(state, job.Item, job.Placed ?? own.View, isReplay: true) is { } sent)
                 {
-                    var isKept = RouteOf(job.Item, job.Placed ?? own.View).IsKept
-                        && fault is not (LeaveFault.JoiningTargetSettles or LeaveFault.FutureHintCounts);
-                    var delivered = isKept ? sent.With(node, HintLoop, null) : Advance(sent, node, HintLoop, JobStage.Finishing);
-                    yield return new($"{node} delivers the hint for {job.Item}", delivered);
+                    yield return new($"{node} delivers the hint for {job.Item}", Advance(sent, node, HintLoop, JobStage.Finishing));
                 }
 
                 break;

@@ -1,0 +1,42 @@
+using Coterie.Cluster.Transport;
+using Coterie.Simulator.Cluster;
+using Coterie.Simulator.Mistakes;
+using Coterie.Simulator.Tests.Runs;
+
+namespace Coterie.Simulator.Tests.Members;
+
+/// <summary><c>LeaveSearchTests</c> shows the loss that this prevents.</summary>
+public sealed class JoiningTargetTests
+{
+    /// <summary>The first node coordinates the writes, and is no replica. The replicas have the odd indexes.</summary>
+    private static readonly SimulatedClusterOptions TwoDatacenters = new() { Nodes = 6, Datacenters = 2 };
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(3)]
+    [InlineData(5)]
+    public void A_hint_for_a_joining_replica_also_goes_to_a_current_one_that_is_alive(int dead) => Script.Run(TwoDatacenters, script =>
+    {
+        var cluster = script.Cluster;
+        script.Must(
+            "CREATE KEYSPACE k WITH replication = {'class': 'NetworkTopologyStrategy', 'dc2': 3}", "CREATE TABLE k.t (p int PRIMARY KEY)");
+        var joining = cluster.JoinIn("dc2");
+        script.Await(() => cluster.Nodes[0].LastMetadata.Ring.Change is not null);
+        joining.Disk.NoSpace = true;
+        script.Must([.. Enumerable.Range(0, 40).Select(static row => $"INSERT INTO k.t (p) VALUES ({row})")]);
+        script.Await(() => cluster.Nodes[0].Node!.HintsWaiting.Count > 0);
+
+        var replays = 0;
+        script.Reconnect(target => new FrameTampering((verb, header, body) =>
+        {
+            replays += verb == Verb.Replay && target != joining ? 1 : 0;
+            return (header, body);
+        }));
+        cluster.Nodes[dead].Kill();
+        joining.Disk.NoSpace = false;
+        script.Await(() => cluster.Nodes[0].Node!.HintsWaiting.Count == 0);
+
+        Assert.NotNull(cluster.Newest.Ring.Change);
+        Assert.InRange(replays, 1, int.MaxValue);
+    });
+}
