@@ -36,7 +36,10 @@ public sealed class RangeCleaner(
             // A change of the nodes also triggers a cleanup, since adding a node during a cleanup rebuilds the ranges' entries in the horizon index.
             var current = metadata.Current;
             var isFollowed = ReferenceEquals(current.Ring, _followed.Ring) && ReferenceEquals(current.Nodes, _followed.Nodes);
-            if (!isFollowed && (current.Ring.Epoch == Epoch.Zero || await TryFollowAsync()))
+
+            // A new table's states are stored at once. After the next move, a missing one could be taken for one that was forgotten.
+            var isSettled = isFollowed && current.NextStorageId == _followed.NextStorageId;
+            if (!isSettled && (current.Ring.Epoch == Epoch.Zero || await TryFollowAsync(hasMoved: !isFollowed)))
             {
                 _followed = current;
             }
@@ -46,12 +49,13 @@ public sealed class RangeCleaner(
     }
 
     /// <summary>Runs one cleanup. Returns false if work remains.</summary>
-    private async Task<bool> TryFollowAsync()
+    /// <param name="hasMoved">False if only tables were added, so that no range needs to be cleared.</param>
+    private async Task<bool> TryFollowAsync(bool hasMoved)
     {
         try
         {
             // Pending rows come last: saving them needs room, which a full disk has only after the other rows are gone.
-            var entries = horizons.Index.All();
+            var entries = hasMoved ? horizons.Index.All() : [];
             var ofFeeds = pending.Tables();
             foreach (var entry in entries.OrderBy(entry => ofFeeds.Contains(entry.Table)))
             {

@@ -179,6 +179,23 @@ public sealed class MovedHorizonTests
         Assert.Equal(ReplyStatus.Failed, Index.AnswersReads(Table, Own));
     }
 
+    [Fact]
+    public void A_table_that_was_created_after_the_last_move_has_lost_no_state()
+    {
+        _replica.Place(0, 1_000, 2_000, null);
+        for (var i = 0; i < Tenure.BeforeMax; i++)
+        {
+            _replica.BeginMove(0, 1_000, 2_000, 3_000);
+            _replica.Step(RingMove.Cancel);
+        }
+
+        var (table, unmoved) = (_replica.AddTable(), new Token(4_000));
+        Assert.Equal(Tenure.First, _replica.GroupAt(unmoved.Value).Tenure);
+        _replica.Horizons.Exchanges.Learn(table, unmoved, new CreationTime(20), Epoch.Zero);
+
+        Assert.Equal(ReplyStatus.Ok, _replica.Restarted().Index.AnswersReads(table, Own));
+    }
+
     [Theory]
     [InlineData("sole replica")]
     [InlineData("no replica")]

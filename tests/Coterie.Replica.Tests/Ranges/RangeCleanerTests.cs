@@ -38,6 +38,25 @@ public sealed class RangeCleanerTests : IAsyncDisposable, IStorageWriter
     }
 
     [Fact]
+    public void A_new_table_stays_readable_if_a_range_that_has_often_moved_moves_before_its_first_comparison()
+    {
+        _replica.Place(0, 1_000, 2_000, null);
+        for (var i = 0; i < Tenure.BeforeMax; i++)
+        {
+            _replica.BeginMove(0, 1_000, 2_000, 3_000);
+            _replica.Step(RingMove.Cancel);
+        }
+
+        Clean();
+        var table = _replica.AddTable();
+        Clean();
+        _replica.Horizons.Exchanges.Learn(table, new Token(4_000), new(20), default);
+        _replica.BeginMove(0, 1_000, 2_000, 3_000);
+
+        Assert.Equal(ReplyStatus.Ok, _replica.Horizons.Index.AnswersReads(table, Own));
+    }
+
+    [Fact]
     public async Task Only_a_range_that_was_given_up_is_removed_and_only_when_the_move_has_ended()
     {
         _replica.Place(0, 1_000, 2_000, null);
