@@ -102,6 +102,12 @@ internal sealed class RaftDriver(
     {
         var (log, options, needed) = (member.Core.Log, member.Parts.Options, RestoredUpTo());
         var hasRoom = HoldLog(needed is null ? 0 : Math.Max(0, log.Bytes - options.LogBytesMax)) <= options.HeldLogBytesMax;
+        if (!hasRoom)
+        {
+            // Give the share up at once, so that the other groups keep theirs.
+            HoldLog(0);
+        }
+
         var limit = hasRoom ? needed ?? log.LastIndex : log.LastIndex;
         LogShortening.IfLong(log, limit, state.SweepPermits.Permit(), member.Stamps.Greatest, member.Store, member.Parts);
     }
