@@ -1,6 +1,5 @@
 using Coterie.Cluster;
 using Coterie.Cluster.Transport;
-using Coterie.Model.Items;
 using Coterie.Model.Messages;
 using Coterie.Model.Reads;
 using Coterie.Model.Schema;
@@ -24,8 +23,9 @@ internal static class LostCeilings
     public static async Task FetchAsync(ClusterContext cluster, TimeSpan untilWritesHaveEnded, CancellationToken cancellationToken)
     {
         // Such a write may not have reached any peer yet.
-        var leaderless = cluster.Metadata.Current.Stored.Values.Where(static keyspace => !keyspace.IsLeaderBased);
-        if (untilWritesHaveEnded > TimeSpan.Zero && leaderless.Any(static keyspace => keyspace.Tables.Values.Any(IsStampedByNodes)))
+        var hasStampedWrites = cluster.Metadata.Current.Stored.Values.Any(static keyspace =>
+            !keyspace.IsLeaderBased && keyspace.Tables.Values.Any(static table => table.Timestamps == TimestampSource.Server));
+        if (hasStampedWrites && untilWritesHaveEnded > TimeSpan.Zero)
         {
             await Task.Delay(untilWritesHaveEnded, cluster.Time, cancellationToken);
         }
@@ -66,8 +66,4 @@ internal static class LostCeilings
         Task<ReplyQueue.Reply> AskAsync(NodeId node, StampCeilings body) =>
             cluster.Messenger.AskAsync(node, Verb.StampCeilings, body.ToBytes(), MaxWait, cancellationToken);
     }
-
-    /// <summary>Whether plain writes take a node's timestamp: with server timestamps, and in DynamoDB's eventual tables.</summary>
-    private static bool IsStampedByNodes(TableSchema table) =>
-        table.Timestamps == TimestampSource.Server || table.Options.Items is ItemTable { IsRegional: false, IsAgreed: false };
 }
