@@ -144,7 +144,7 @@ public sealed record SwarmRun : ClusterRun
 
         var injected = faults.Injected.ToList();
         var early = workloads.FindAll(workload => plan.Has(FaultKind.TakeOver) && HasLeaderFeed(workload.Placed.Run));
-        var met = Check(cluster, early, report);
+        report.Pairs = Pair.Of(Check(cluster, early, report), injected, plan.Layouts);
         if (report.Wrong is not null)
         {
             return;
@@ -155,8 +155,8 @@ public sealed record SwarmRun : ClusterRun
             injected.Add(FaultKind.TakeOver);
         }
 
-        met.UnionWith(Check(cluster, workloads.FindAll(workload => !early.Contains(workload)), report));
-        report.Pairs = Pair.Of(met, injected, plan.Layouts);
+        var met = Check(cluster, workloads.FindAll(workload => !early.Contains(workload)), report);
+        report.Pairs = [.. report.Pairs.Union(Pair.Of(met, injected, plan.Layouts))];
         use.Observe();
     }
 
