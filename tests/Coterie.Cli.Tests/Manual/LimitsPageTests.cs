@@ -9,7 +9,8 @@ public sealed partial class LimitsPageTests
 {
     private const string Internal = "(internal)";
 
-    private static readonly string[] Assemblies = ["Coterie.Model", "Coterie.Cql", "Coterie.Dynamo", "Coterie.Server", "Coterie.Clients"];
+    private static readonly string[] Assemblies =
+        ["Coterie.Model", "Coterie.Cql", "Coterie.Dynamo", "Coterie.Replica", "Coterie.Server", "Coterie.Clients"];
 
     private readonly List<string[]> _constants = RepositoryFiles.Records("tests/Coterie.Cli.Tests/Manual/limits.txt");
 

@@ -2,7 +2,6 @@ using System.Buffers;
 using System.Buffers.Binary;
 using Coterie.Simulator.Client;
 using Coterie.Simulator.Cluster;
-using Coterie.Simulator.Mistakes;
 using Coterie.Simulator.Tests.Runs;
 using Coterie.Simulator.Workloads;
 using Coterie.Storage;

@@ -3,7 +3,6 @@ using Coterie.Dynamo;
 using Coterie.Dynamo.Tables;
 using Coterie.Simulator.Client;
 using Coterie.Simulator.Cluster;
-using Coterie.Simulator.Mistakes;
 using Coterie.Storage;
 
 namespace Coterie.Simulator.Tests.Items;

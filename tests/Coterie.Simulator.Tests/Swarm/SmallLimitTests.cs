@@ -1,6 +1,5 @@
 using Coterie.Simulator.Faults;
 using Coterie.Simulator.Swarm;
-using Coterie.Simulator.Tests.Runs;
 
 namespace Coterie.Simulator.Tests.Swarm;
 

@@ -5,6 +5,8 @@ namespace Coterie.Replica.RaftGroups;
 
 public sealed record GroupOptions
 {
+    private const long DefaultLogBytes = 64 * 1024 * 1024;
+
     /// <summary>The length of a tick, the unit of the timeouts in <see cref="Raft"/>.</summary>
     public TimeSpan Tick { get; init; } = TimeSpan.FromMilliseconds(50);
 
@@ -17,7 +19,7 @@ public sealed record GroupOptions
     public TimeSpan CompareInterval { get; init; } = TimeSpan.FromHours(1);
 
     /// <summary>The log size above which the log is compacted. Compaction drops the applied entries in the log's older half.</summary>
-    public long LogBytesMax { get; init; } = 64 * 1024 * 1024;
+    public long LogBytesMax { get; init; } = DefaultLogBytes;
 
     /// <summary>The most bytes by which a node's logs together exceed their size, for members that fetch their rows.</summary>
     public long HeldLogBytesMax { get; init; } = 1024 * 1024 * 1024;
