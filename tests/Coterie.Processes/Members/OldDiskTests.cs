@@ -59,7 +59,13 @@ public sealed class OldDiskTests : IDisposable
             "declare-rollback", nodes[1].Cql.ToString(), "--yes", "--contact", nodes[0].Admin.ToString());
         Assert.Contains("1 of 2 nodes cannot record a rollback", half.Error, StringComparison.Ordinal);
 
-        var declared = await CoterieCommand.RunAsync("declare-rollback", "--yes", "--contact", nodes[0].Admin.ToString());
+        // The command declares nothing until the first node has connected to the restarted one.
+        var declared = half;
+        await Until.TrueAsync("both nodes answer", async () =>
+        {
+            declared = await CoterieCommand.RunAsync("declare-rollback", "--yes", "--contact", nodes[0].Admin.ToString());
+            return !declared.Error.Contains("no answer from", StringComparison.Ordinal);
+        });
         Assert.Contains("The rollback is declared", declared.Output, StringComparison.Ordinal);
         await held.LineAsync("The cluster has recorded its rollback");
         await StopAsync(held);
