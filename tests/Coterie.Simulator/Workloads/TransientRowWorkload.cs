@@ -15,6 +15,7 @@ public sealed class TransientRowWorkload
     private const int PlacesMax = 6;
     private const int RowsMax = 40;
     private const int ShortTimeToLive = 3;
+    private const int ActionsPerSwitch = 150;
 
     /// <summary>The seconds by which a row may expire early or late: expiry times are whole seconds, and clocks differ a little.</summary>
     private const int ExpiryMargin = 2;
@@ -26,6 +27,8 @@ public sealed class TransientRowWorkload
     private readonly SeededRandom _random;
     private readonly ClientPool _clients;
     private readonly int[] _places;
+    private int _actions;
+    private bool _sweepsEarly = true;
 
     public TransientRowWorkload(Simulation simulation, IReadOnlyList<IPEndPoint> nodes, TransientRowOptions options)
     {
@@ -90,9 +93,10 @@ public sealed class TransientRowWorkload
 
     private Task ActAsync(CqlClient connection, int number)
     {
-        if (_options.SwitchesSweeps && _random.Chance(0.005))
+        if (_options.SwitchesSweeps && ++_actions % ActionsPerSwitch == 0)
         {
-            var change = $"ALTER TABLE {Table} WITH sweep_expired = '{(_random.Chance(0.6) ? "early" : "after_grace")}'";
+            _sweepsEarly = !_sweepsEarly;
+            var change = $"ALTER TABLE {Table} WITH sweep_expired = '{(_sweepsEarly ? "early" : "after_grace")}'";
             return _clients.QueryAsync(connection, new CqlRequest(change, RegisterWorkloadOptions.Quorum), RequestTimeout);
         }
 
