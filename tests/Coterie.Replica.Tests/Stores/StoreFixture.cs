@@ -74,7 +74,7 @@ internal sealed class StoreFixture : IMetadataView, IDisposable
 
     public bool MayRunElsewhere { get; set; }
 
-    /// <summary>How often the node was told that its store is held.</summary>
+    /// <summary>How many times the watch has reported that it took the store out of service.</summary>
     public int TimesHeld { get; private set; }
 
     public Exception? StoppedBy { get; private set; }
