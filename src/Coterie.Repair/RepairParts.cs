@@ -25,7 +25,7 @@ public sealed record RepairParts
     /// <summary>Compares the members of Raft groups for a requested repair. Null to leave leader-based keyspaces out.</summary>
     public GroupComparisons? Groups { get; init; }
 
-    /// <summary>Returns the number of hints of a backlog that this node has delivered or received so far.</summary>
+    /// <summary>Returns the number of hints that this node has delivered or received so far.</summary>
     public Func<long> HintsExchanged { get; init; } = static () => 0;
 
     public RepairOptions Options { get; init; } = new();

@@ -132,7 +132,7 @@ public sealed class RepairService : BackgroundLoop
             }
 
             var part = new RepairPart(target.Table.Keyspace, target.Table.Name, target.Peer, new ExchangeFigures());
-            var task = CompareAsync(target, part, dryRun: false, kind.IsAwaited ? null : ShareOfRate);
+            var task = CompareAsync(target, part, dryRun: false, kind.IsAwaited ? null : ShareOfRate, AwaitsHints(kind));
             _running.Add(new Comparison(target, kind, kind.IsAwaited ? null : MarksOf(target, marks), part, task));
             _ = SignalAfterAsync(task);
 
@@ -155,6 +155,14 @@ public sealed class RepairService : BackgroundLoop
         await RecordEndedAsync();
     }
 
+    private bool AwaitsHints(TargetClass kind)
+    {
+        using (_lock.Enter())
+        {
+            return _schedule.AwaitsHints(kind);
+        }
+    }
+
     private double ShareOfRate() => (double)_parts.Options.RowsPerSecond / Math.Max(1, _running.Count);
 
     private async Task SignalAfterAsync(Task comparison)
@@ -174,10 +182,11 @@ public sealed class RepairService : BackgroundLoop
 
     private void Record(RepairTarget target, PairMarks? before, RepairPart part)
     {
-        _resting.Exchanged(target, before, part is { Failure: null, End.IsRefilling: false, Figures.RowsDifferent: 0 }, Now);
+        var isCompared = part is { Failure: null, End.IsPostponed: false };
+        _resting.Exchanged(target, before, isCompared && part is { End.IsRefilling: false, Figures.RowsDifferent: 0 }, Now);
         using (_lock.Enter())
         {
-            if (part.Failure is null && part.End.Counts)
+            if (isCompared && part.End.Counts)
             {
                 _schedule.Exchanged(target);
             }
@@ -189,8 +198,8 @@ public sealed class RepairService : BackgroundLoop
 
             // An incomplete replica is normally compared again early, but not while its ranges move: a new replica is complete once it
             // has compared with enough peers, and the move's next step makes the target due again.
-            var succeeded = part.Failure is null && (!part.End.IsRefilling || target.Group.IsMoving);
-            _schedule.Ended(target, succeeded, Now, wasTooSoon: part is { Failure: null, End.Counts: false });
+            var succeeded = isCompared && (!part.End.IsRefilling || target.Group.IsMoving);
+            _schedule.Ended(target, succeeded, Now, wasTooSoon: isCompared && !part.End.Counts);
         }
     }
 
@@ -311,7 +320,7 @@ public sealed class RepairService : BackgroundLoop
         run.Add(part);
         for (var attempt = 1; ; attempt++)
         {
-            await CompareAsync(target, part, run.DryRun, rowsPerSecond: null);
+            await CompareAsync(target, part, run.DryRun, rowsPerSecond: null, awaitsHints: false);
             if (part.Failure is null || attempt == AttemptsMax || !_parts.Cluster.Liveness.IsAlive(target.Peer))
             {
                 break;
@@ -324,7 +333,7 @@ public sealed class RepairService : BackgroundLoop
         part.IsDone = true;
     }
 
-    private async Task CompareAsync(RepairTarget target, RepairPart part, bool dryRun, Func<double>? rowsPerSecond)
+    private async Task CompareAsync(RepairTarget target, RepairPart part, bool dryRun, Func<double>? rowsPerSecond, bool awaitsHints)
     {
         var began = _parts.Cluster.Time.GetUtcNow();
         var figures = part.Figures;
@@ -345,6 +354,7 @@ public sealed class RepairService : BackgroundLoop
             {
                 Overlap = _parts.Cluster.Distances.Overlap(_parts.Cluster.Self, target.Peer),
                 Permits = _pages,
+                AwaitsHints = awaitsHints,
             };
             var ring = _parts.Cluster.Metadata.Current.Ring;
             var pace = new Pace(_parts.Cluster.Time, figures, rowsPerSecond, () => ReferenceEquals(ring, _parts.Cluster.Metadata.Current.Ring) || IsCurrent(target), Stopping);
@@ -359,6 +369,11 @@ public sealed class RepairService : BackgroundLoop
             }
 
             part.Failure = null;
+            if (part.End.IsPostponed)
+            {
+                return;
+            }
+
             if (!dryRun || figures.RowsDifferent == before.RowsDifferent)
             {
                 _parts.Counters.BecameEqual(target.Key, new LastEqual(target.Table.Keyspace, target.Table.Name, target.Peer, began));

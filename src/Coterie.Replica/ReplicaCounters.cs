@@ -15,8 +15,8 @@ public sealed class ReplicaCounters
 
     public long Served => Reads.Value + MutationsApplied.Value;
 
-    /// <summary>Hints and parts of logged batches that were received and accepted, and were part of a backlog.</summary>
-    public Counter BacklogReplays { get; } = new();
+    /// <summary>Hints and parts of logged batches that were received and accepted.</summary>
+    public Counter Replays { get; } = new();
 
     /// <summary>Reads that were not answered from the cache at once but went to the I/O pool.</summary>
     public Counter ReadsScheduled { get; } = new();

@@ -64,14 +64,12 @@ public sealed class MutationHandlerTests
     }
 
     [Theory]
-    [InlineData(Verb.Replay, 1, 1)]
-    [InlineData(Verb.Replay, 0, 0)]
-    [InlineData(Verb.Mutate, 1, 0)]
-    public void Only_an_old_replayed_write_counts_as_backlog(Verb verb, int days, int counted)
+    [InlineData(Verb.Replay, 1)]
+    [InlineData(Verb.Mutate, 0)]
+    public void Only_a_replayed_write_is_counted_as_one(Verb verb, int counted)
     {
-        _replica.Time.Advance(TimeSpan.FromDays(days));
         Assert.Equal(ReplyStatus.Ok, _replica.Mutate(ReplicaFixture.Mutation("a", (RowKey(1), Value(10, "x"))), verb));
-        Assert.Equal(counted, _replica.Counters.BacklogReplays.Value);
+        Assert.Equal(counted, _replica.Counters.Replays.Value);
     }
 
     [Theory]

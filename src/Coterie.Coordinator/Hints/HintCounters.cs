@@ -11,9 +11,6 @@ public sealed class HintCounters
     /// <summary>Hints that their target replica has acknowledged.</summary>
     public Counter Replayed { get; } = new();
 
-    /// <summary>Those of <see cref="Replayed"/> that were part of a backlog.</summary>
-    public Counter BacklogReplayed { get; } = new();
-
     public Counter ReplayedBytes { get; } = new();
 
     /// <summary>Hint deliveries that were not acknowledged and will be retried.</summary>
@@ -36,11 +33,10 @@ public sealed class HintCounters
 
     public long Dropped(HintDrop reason) => Interlocked.Read(ref _dropped[(int)reason]);
 
-    internal void HintReplayed(int bytes, bool isOfBacklog)
+    internal void HintReplayed(int bytes)
     {
         Replayed.Increment();
         ReplayedBytes.Add(bytes);
-        BacklogReplayed.Add(isOfBacklog ? 1 : 0);
     }
 
     internal void HintDropped(HintDrop reason, long count = 1) => Interlocked.Add(ref _dropped[(int)reason], count);

@@ -194,13 +194,15 @@ public sealed class HintReplayer : BackgroundLoop
 
         var placed = _cluster.Maps.Metadata.Epoch;
         var (hints, mutations, routes) = Examine(target, chunk);
-        if (!await TrySendToSourcesAsync(mutations, routes, placed) || !await TryForwardAsync(mutations, routes))
+        var overlap = _cluster.Distances.Overlap(_cluster.Self, target);
+        var (areTaken, bytesToSources) = await SendToSourcesAsync(mutations, routes, placed, progress.Core.Window * overlap);
+        if (!areTaken || !await TryForwardAsync(mutations, routes))
         {
-            return (ChunkEnd.Troubled, 0);
+            return (ChunkEnd.Troubled, bytesToSources);
         }
 
-        progress.Core.Begin(hints, _cluster.Distances.Overlap(_cluster.Self, target));
-        var operation = new ReplayOperation(_cluster, target, placed, progress.Core, mutations, _hints.Counters, ReplyTimeout);
+        progress.Core.Begin(hints, overlap);
+        var operation = new ReplayOperation(_cluster.Messenger, target, placed, progress.Core, mutations, _hints.Counters, ReplyTimeout);
         await operation.RunAsync();
         var end = progress.Core.End(out var refused);
         _hints.Counters.HintDropped(HintDrop.Refused, refused);
@@ -212,14 +214,25 @@ public sealed class HintReplayer : BackgroundLoop
             progress.From = hints[^1].Sequence + 1;
         }
 
-        return (forgotten && !progress.Core.MustBackOff ? ChunkEnd.Through : ChunkEnd.Troubled, operation.SentBytes);
+        return (forgotten && !progress.Core.MustBackOff ? ChunkEnd.Through : ChunkEnd.Troubled, bytesToSources + operation.SentBytes);
     }
 
     /// <summary>Sends each hint for a joining replica to its <see cref="HintRoute.Sources"/> in turn, until one takes it.</summary>
-    private async Task<bool> TrySendToSourcesAsync(ReadOnlyMemory<byte>[] mutations, HintRoute?[] routes, Epoch placed)
+    /// <param name="window">The most hints in flight.</param>
+    private async Task<(bool AreTaken, long SentBytes)> SendToSourcesAsync(
+        ReadOnlyMemory<byte>[] mutations, HintRoute?[] routes, Epoch placed, int window)
     {
-        var sending = routes.Index().Where(static one => one.Item is { Sources.IsEmpty: false }).Select(one => TrySendAsync(one.Index));
-        return Array.TrueForAll(await Task.WhenAll(sending), static isTaken => isTaken);
+        long sentBytes = 0;
+        foreach (var some in Enumerable.Range(0, routes.Length).Where(hint => routes[hint] is { Sources.IsEmpty: false }).Chunk(window))
+        {
+            sentBytes += some.Sum(hint => (long)mutations[hint].Length);
+            if (!Array.TrueForAll(await Task.WhenAll(some.Select(TrySendAsync)), static isTaken => isTaken))
+            {
+                return (false, sentBytes);
+            }
+        }
+
+        return (true, sentBytes);
 
         async Task<bool> TrySendAsync(int hint)
         {

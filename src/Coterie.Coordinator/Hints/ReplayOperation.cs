@@ -1,6 +1,4 @@
-using Coterie.Cluster;
 using Coterie.Cluster.Transport;
-using Coterie.Model.Mutations;
 using Coterie.Model.Threading;
 
 namespace Coterie.Coordinator.Hints;
@@ -8,7 +6,7 @@ namespace Coterie.Coordinator.Hints;
 /// <summary>Sends one chunk of hints to one replica as <see cref="ReplayCore"/> directs, and completes after the last reply.</summary>
 /// <param name="placed">The epoch by which the hints were routed.</param>
 internal sealed class ReplayOperation(
-    ClusterContext cluster, NodeId target, Epoch placed, ReplayCore core, IReadOnlyList<ReadOnlyMemory<byte>> mutations,
+    IMessenger messenger, NodeId target, Epoch placed, ReplayCore core, IReadOnlyList<ReadOnlyMemory<byte>> mutations,
     HintCounters counters, TimeSpan timeout) : IReplySink
 {
     private readonly TrackedLock _lock = new();
@@ -40,8 +38,7 @@ internal sealed class ReplayOperation(
         switch (status)
         {
             case ReplyStatus.Ok:
-                var created = new MutationReader(mutations[slot].Span).Created;
-                counters.HintReplayed(mutations[slot].Length, created.IsOfBacklog(cluster.Time.GetUtcNow().ToUnixTimeMilliseconds()));
+                counters.HintReplayed(mutations[slot].Length);
                 break;
             case ReplyStatus.Stale:
                 counters.HintDropped(HintDrop.Stale);
@@ -71,7 +68,7 @@ internal sealed class ReplayOperation(
         while (TakeNext(out var index))
         {
             Interlocked.Add(ref _sentBytes, mutations[index].Length);
-            cluster.Messenger.Send(target, Verb.Replay, mutations[index].Span, timeout, this, index, placed);
+            messenger.Send(target, Verb.Replay, mutations[index].Span, timeout, this, index, placed);
         }
     }
 

@@ -6,10 +6,5 @@ namespace Coterie.Model.Time;
 /// </summary>
 public readonly record struct CreationTime(long Milliseconds) : IComparable<CreationTime>
 {
-    private const int BacklogAgeMilliseconds = 5_000;
-
     public int CompareTo(CreationTime other) => Milliseconds.CompareTo(other.Milliseconds);
-
-    /// <summary>Whether a hint with this time, if it is delivered now, has waited long enough to be part of a backlog.</summary>
-    public bool IsOfBacklog(long nowMilliseconds) => nowMilliseconds - Milliseconds > BacklogAgeMilliseconds;
 }

@@ -90,7 +90,7 @@ internal sealed class AntiEntropy : IAsyncDisposable
             Broken = _node.Fail,
             Backlog = _backlog,
             Groups = Groups,
-            HintsExchanged = () => _node.Counters.Hints.BacklogReplayed.Value + _node.Counters.Replica.BacklogReplays.Value,
+            HintsExchanged = () => _node.Counters.Hints.Replayed.Value + _node.Counters.Replica.Replays.Value,
             Options = _node.Options.Repair,
         });
         _node.Start(Repair);

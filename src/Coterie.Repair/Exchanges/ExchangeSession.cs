@@ -26,6 +26,9 @@ internal sealed class ExchangeSession(
 
     public PagePermits? Permits { get; init; }
 
+    /// <summary>Whether to postpone the comparison unless a replica lacks writes (<see cref="Schedule.ReturnedPeers"/>).</summary>
+    public bool AwaitsHints { get; init; }
+
     /// <summary>Runs the exchange and returns its outcome.</summary>
     /// <param name="begun">The start time, by this node's clock.</param>
     /// <param name="figures">The statistics to update.</param>
@@ -44,6 +47,11 @@ internal sealed class ExchangeSession(
         }
 
         var agreed = await BeginAsync(begun);
+        if (AwaitsHints && !agreed.IsIncomplete)
+        {
+            return new ExchangeEnd(Counts: false, IsRefilling: false, IsPostponed: true);
+        }
+
         var topic = new ExchangeTopic(
             table, group, driver, peer, rules.CutOf(begun).Milliseconds, agreed.Horizon.Milliseconds, agreed.Cuts.Incarnations(),
             WithRecent: agreed.IsIncomplete, DryRun: false);
@@ -168,4 +176,5 @@ internal sealed class ExchangeSession(
 /// <param name="Counts">Whether both replicas now know that they have all of the other's data. If false, rows were repaired, but without that
 /// guarantee.</param>
 /// <param name="IsRefilling">Whether a replica had lost writes. If so, the pair is compared often until that replica has them all back.</param>
-internal readonly record struct ExchangeEnd(bool Counts, bool IsRefilling);
+/// <param name="IsPostponed">Whether the exchange was only begun, and no rows were compared.</param>
+internal readonly record struct ExchangeEnd(bool Counts, bool IsRefilling, bool IsPostponed = false);

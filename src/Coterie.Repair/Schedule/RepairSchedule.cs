@@ -40,7 +40,7 @@ internal sealed class RepairSchedule(NodeId self, RepairOptions options)
         Entry? best = null;
         foreach (var (kind, queue) in _queues)
         {
-            if (isAlive(kind.Peer) && kind.HasTurn(isAlive) && running.HasRoomFor(kind) && !_returned.Delays(kind)
+            if (isAlive(kind.Peer) && kind.HasTurn(isAlive) && running.HasRoomFor(kind)
                 && queue.TakeWhile(entry => entry.Turn <= now).FirstOrDefault(entry => running.Admits(entry.Target, kind)) is { } head
                 && (best is null || IsBefore(head, best)))
             {
@@ -52,6 +52,9 @@ internal sealed class RepairSchedule(NodeId self, RepairOptions options)
     }
 
     public TargetClass ClassOf(RepairTarget target) => _awaited.ClassOf(target);
+
+    /// <inheritdoc cref="ReturnedPeers"/>
+    public bool AwaitsHints(TargetClass kind) => _returned.Delays(kind);
 
     /// <summary>Records a completed comparison that counts towards a range move.</summary>
     public void Exchanged(RepairTarget target)

@@ -4,6 +4,10 @@ namespace Coterie.Repair.Schedule;
 /// Delays the background comparisons with a peer in another data centre that has just returned, until the hints have been delivered.
 /// Repair would otherwise send the same rows across the link again. Pure; times are monotonic.
 /// </summary>
+/// <remarks>
+/// A refill must not wait, because its replica serves no reads and causes hints until it ends. Only an exchange tells whether a peer needs
+/// one. So a delayed comparison is begun, and postponed if both replicas are complete.
+/// </remarks>
 internal sealed class ReturnedPeers
 {
     /// <summary>
@@ -26,10 +30,7 @@ internal sealed class ReturnedPeers
     public void Returned(NodeId peer, TimeSpan now) => _returnedAt.TryAdd(peer, now);
 
     /// <summary>Ends the delay for each peer once the hints have stopped, or once it has lasted too long.</summary>
-    /// <param name="hints">
-    /// The number of hints of a backlog that this node has delivered or received so far. New hints do not count, because a replica that
-    /// has lost its store causes them until it is repaired.
-    /// </param>
+    /// <param name="hints">The number of hints that this node has delivered or received so far.</param>
     public void Observe(long hints, TimeSpan now)
     {
         (_lastHint, _hints) = (hints == _hints ? _lastHint : now, hints);

@@ -62,9 +62,9 @@ public sealed class MutationHandler : IRequestHandler
             }
             else
             {
-                if (request.Verb == Verb.Replay && mutation.Created.IsOfBacklog(_horizons.Now))
+                if (request.Verb == Verb.Replay)
                 {
-                    _counters.BacklogReplays.Increment();
+                    _counters.Replays.Increment();
                 }
 
                 _outliers.Requests.Observe(mutation.Table, mutation.Token, mutation.PartitionKey);
