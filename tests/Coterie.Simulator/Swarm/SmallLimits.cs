@@ -18,6 +18,11 @@ internal static class SmallLimits
     /// <summary>The requests that leave a feed's sequencers room beside the clients, and keep up with them.</summary>
     private const int SequencerRequests = 16;
 
+    /// <summary>The most items that a workload's request reads at once, as a page of an index does. They must fit in the window.</summary>
+    private const int ItemsOfRequest = 16;
+
+    private static readonly Feature[] WithItems = [Feature.PaxosItems, Feature.RegionalItems, Feature.EventualItems];
+
     private static readonly Feature[] WithFeeds =
         [Feature.Feed, Feature.Projection, Feature.LeaderFeed, Feature.LeaderItems, Feature.Events];
 
@@ -39,6 +44,7 @@ internal static class SmallLimits
         {
             Limit.ReadPage when features.Except(WithoutConditions).Any() => size + ConditionRows,
             Limit.CoordinatorWindow when features.Intersect(WithFeeds).Any() => size + SequencerRequests,
+            Limit.CoordinatorWindow when features.Intersect(WithItems).Any() => size + ItemsOfRequest,
             _ => size,
         };
     }
