@@ -38,6 +38,21 @@ public abstract class WrappedEngine(IStorageEngine inner) : IStorageEngine
         return inner.DisposeAsync();
     }
 
+    /// <summary>Commits only the items for which <paramref name="isKept"/> is true.</summary>
+    protected ValueTask CommitOnlyAsync(StorageBatch batch, Func<StorageBatch.Item, bool> isKept)
+    {
+        var kept = new StorageBatch();
+        foreach (var item in batch)
+        {
+            if (isKept(item))
+            {
+                Append(kept, item);
+            }
+        }
+
+        return inner.CommitAsync(kept);
+    }
+
     protected static void Append(StorageBatch batch, in StorageBatch.Item item)
     {
         switch (item.Operation)

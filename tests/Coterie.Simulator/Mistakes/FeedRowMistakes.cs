@@ -47,17 +47,6 @@ public sealed class ResendsAsNew(SimulatedNode node, Coordinators inner) : Wrapp
 /// <summary>Planted mistake: the pending writes of a range that a node gives up are lost. So are the clients' logged batches.</summary>
 public sealed class PendingWritesDropped(IStorageEngine inner) : WrappedEngine(inner)
 {
-    public override ValueTask CommitAsync(StorageBatch batch)
-    {
-        var changed = new StorageBatch();
-        foreach (var item in batch)
-        {
-            if (item.Area != StorageArea.Hints || !HintKey.TryReadBatch(item.Key, out _))
-            {
-                Append(changed, item);
-            }
-        }
-
-        return Inner.CommitAsync(changed);
-    }
+    public override ValueTask CommitAsync(StorageBatch batch) =>
+        CommitOnlyAsync(batch, static item => item.Area != StorageArea.Hints || !HintKey.TryReadBatch(item.Key, out _));
 }

@@ -9,17 +9,6 @@ public sealed class ForgetfulEngine(IStorageEngine inner, string prefix) : Wrapp
 {
     private readonly byte[] _prefix = Encoding.UTF8.GetBytes(prefix);
 
-    public override ValueTask CommitAsync(StorageBatch batch)
-    {
-        var kept = new StorageBatch();
-        foreach (var item in batch)
-        {
-            if (item.Area != StorageArea.Local || !item.Key.StartsWith(_prefix))
-            {
-                Append(kept, item);
-            }
-        }
-
-        return Inner.CommitAsync(kept);
-    }
+    public override ValueTask CommitAsync(StorageBatch batch) =>
+        CommitOnlyAsync(batch, item => item.Area != StorageArea.Local || !item.Key.StartsWith(_prefix));
 }

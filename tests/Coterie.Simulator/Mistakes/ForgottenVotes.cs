@@ -9,17 +9,7 @@ public sealed class ForgottenVotes(IStorageEngine inner) : WrappedEngine(inner)
     private const int GroupBytes = sizeof(ulong);
     private const byte StateKind = 0;
 
-    public override ValueTask CommitAsync(StorageBatch batch)
-    {
-        var kept = new StorageBatch();
-        foreach (var item in batch)
-        {
-            if (item.Area != StorageArea.Raft || item.Key.Length != GroupBytes + 1 || item.Key[GroupBytes] != StateKind)
-            {
-                Append(kept, item);
-            }
-        }
-
-        return Inner.CommitAsync(kept);
-    }
+    public override ValueTask CommitAsync(StorageBatch batch) =>
+        CommitOnlyAsync(
+            batch, static item => item.Area != StorageArea.Raft || item.Key.Length != GroupBytes + 1 || item.Key[GroupBytes] != StateKind);
 }

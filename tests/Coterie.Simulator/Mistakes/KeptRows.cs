@@ -25,15 +25,6 @@ public sealed class KeptRows(IStorageEngine inner) : WrappedEngine(inner)
             return Inner.CommitAsync(batch);
         }
 
-        var kept = new StorageBatch();
-        foreach (var item in batch)
-        {
-            if (item.Area != StorageArea.Data || item.Operation != BatchOperation.DeleteRange)
-            {
-                Append(kept, item);
-            }
-        }
-
-        return Inner.CommitAsync(kept);
+        return CommitOnlyAsync(batch, static item => item.Area != StorageArea.Data || item.Operation != BatchOperation.DeleteRange);
     }
 }

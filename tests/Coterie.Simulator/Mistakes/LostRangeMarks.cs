@@ -10,17 +10,7 @@ namespace Coterie.Simulator.Mistakes;
 /// </summary>
 public sealed class LostRangeMarks(IStorageEngine inner) : WrappedEngine(inner)
 {
-    public override ValueTask CommitAsync(StorageBatch batch)
-    {
-        var changed = new StorageBatch();
-        foreach (var item in batch)
-        {
-            if (item.Operation != BatchOperation.MergeSettled || !item.Value.SequenceEqual(RowWriter.HeaderWithRanges))
-            {
-                Append(changed, item);
-            }
-        }
-
-        return Inner.CommitAsync(changed);
-    }
+    public override ValueTask CommitAsync(StorageBatch batch) =>
+        CommitOnlyAsync(
+            batch, static item => item.Operation != BatchOperation.MergeSettled || !item.Value.SequenceEqual(RowWriter.HeaderWithRanges));
 }

@@ -118,17 +118,6 @@ public static class MemberMistakes
 /// <summary>Planted mistake: a node keeps the rows of ranges that it handed over, and serves them if the ranges return.</summary>
 public sealed class LeftoverRows(IStorageEngine inner) : WrappedEngine(inner)
 {
-    public override ValueTask CommitAsync(StorageBatch batch)
-    {
-        var kept = new StorageBatch();
-        foreach (var item in batch)
-        {
-            if (item.Area != StorageArea.Data || item.Operation != BatchOperation.DeleteRange)
-            {
-                Append(kept, item);
-            }
-        }
-
-        return Inner.CommitAsync(kept);
-    }
+    public override ValueTask CommitAsync(StorageBatch batch) =>
+        CommitOnlyAsync(batch, static item => item.Area != StorageArea.Data || item.Operation != BatchOperation.DeleteRange);
 }

@@ -63,17 +63,6 @@ public sealed class OverlookedProposals(IStorageEngine inner) : WrappedEngine(in
 /// <summary>Planted mistake: accepted Paxos proposals are not persisted, as if never synced. See docs/formats.md.</summary>
 public sealed class ForgottenProposals(IStorageEngine inner) : WrappedEngine(inner)
 {
-    public override ValueTask CommitAsync(StorageBatch batch)
-    {
-        var kept = new StorageBatch();
-        foreach (var item in batch)
-        {
-            if (item.Area != StorageArea.Agreements || !item.Key.StartsWith("d"u8))
-            {
-                Append(kept, item);
-            }
-        }
-
-        return Inner.CommitAsync(kept);
-    }
+    public override ValueTask CommitAsync(StorageBatch batch) =>
+        CommitOnlyAsync(batch, static item => item.Area != StorageArea.Agreements || !item.Key.StartsWith("d"u8));
 }

@@ -6,17 +6,6 @@ namespace Coterie.Simulator.Mistakes;
 /// <summary>Planted mistake: swept rows stay on disk.</summary>
 public sealed class SweptRowsStay(IStorageEngine inner) : WrappedEngine(inner)
 {
-    public override ValueTask CommitAsync(StorageBatch batch)
-    {
-        var kept = new StorageBatch();
-        foreach (var item in batch)
-        {
-            if (item.Area != StorageArea.Data || item.Operation != BatchOperation.Delete)
-            {
-                Append(kept, item);
-            }
-        }
-
-        return Inner.CommitAsync(kept);
-    }
+    public override ValueTask CommitAsync(StorageBatch batch) =>
+        CommitOnlyAsync(batch, static item => item.Area != StorageArea.Data || item.Operation != BatchOperation.Delete);
 }
