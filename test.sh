@@ -50,11 +50,11 @@ suites() {
     local project
     if [[ $tier == long ]]; then printf 'Coterie.Simulator.Tests.%s\n' others "${simulator_parts[@]}"; else say Coterie.Simulator.Tests; fi
     for project in Drivers.faults Coterie.Processes Packages Coterie.Browser Drivers.{python,dynamodb,node,go} Stored \
-        tests/*/*.csproj Lint Chart Resume; do
+        tests/*/*.csproj Lint Chart; do
         grep -qs CoterieTestLibrary "$project" || basename "$project" .csproj
     done | awk '$0 != "Coterie.Simulator.Tests" && !seen[$0]++'
     if [[ $tier == long ]]; then
-        printf '%s\n' Platforms.{wine,arm,musl,one-address,macos}
+        printf '%s\n' Resume Platforms.{wine,arm,musl,one-address,macos}
         seq -f Soak.seeds.%g "$seed_parts"
         printf '%s\n' Packages.clone Soak.{day,crashes,lab}
         printf '%s\n' Bench.{allocation,client,messages,connections,rest,stop,failover,test-cluster,idle,conditional,dynamodb}
@@ -161,9 +161,14 @@ run_in_halves() {
     # They wait for the other suites, so they get more time.
     limited=(timeout --foreground --kill-after=30 4800)
     local first status=0
-    run_project "$1" '(*.Member*)|(*.Items)|(*.Paxos)' "$1.1" nice -n 19 >"$results/$1.1.out" 2>&1 &
+    {
+        run_project "$1" '(*.Member*)|(*.Items)|(*.Paxos)' "$1.1" nice -n 19 || status=1
+        # The swarm uses every core. It follows the shorter half, so that no core is idle at the end.
+        run_project "$1" '*.Swarm' "$1.swarm" nice -n 19 || status=1
+        exit $status
+    } >"$results/$1.1.out" 2>&1 &
     first=$!
-    run_project "$1" '(!*.Member*)&(!*.Items)&(!*.Paxos)' "$1.2" nice -n 19 || status=1
+    run_project "$1" '(!*.Member*)&(!*.Items)&(!*.Paxos)&(!*.Swarm)' "$1.2" nice -n 19 || status=1
     wait $first || status=1
     cat "$results/$1.1.out"
     return $status

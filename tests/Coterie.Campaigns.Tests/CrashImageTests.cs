@@ -23,7 +23,7 @@ public sealed class CrashImageTests
     }
 
     [Fact]
-    [Integration]
+    [Long]
     public async Task A_seed_decides_the_batches_and_the_kinds_of_images()
     {
         var first = await ChoicesAsync(seed: 1);
@@ -46,7 +46,7 @@ public sealed class CrashImageTests
         Assert.Equal(isAccepted, CrashImage.CheckRefusal(ImageKind.Flipped, "000012.sst", message) is null);
 
     [Fact]
-    [Integration]
+    [Long]
     public async Task A_scrub_that_misses_damage_is_detected()
     {
         var output = new StringWriter();

@@ -14,7 +14,6 @@ public sealed class SeedCampaignTests : IDisposable
     public void Dispose() => _record.Delete(recursive: true);
 
     [Fact]
-    [Quick]
     public void A_campaign_summarizes_its_runs()
     {
         var (status, summary) = Run("--workload", "registers,schema", "--seeds", "1-2", "--json", "--parallel", "1");
@@ -30,6 +29,7 @@ public sealed class SeedCampaignTests : IDisposable
     }
 
     [Fact]
+    [Long]
     public void A_campaign_of_the_swarm_names_the_pairs_that_its_seeds_have_met()
     {
         Enum[] traits = [Feature.Counters, Layout.OneDatacenter, Layout.OneCopy];
@@ -61,6 +61,7 @@ public sealed class SeedCampaignTests : IDisposable
     }
 
     [Fact]
+    [Long]
     public void A_failure_is_reported_as_text_with_the_command_that_reproduces_it()
     {
         // Do not hard-code the failing seed: it changes with the product code.
@@ -73,6 +74,7 @@ public sealed class SeedCampaignTests : IDisposable
     }
 
     [Fact]
+    [Long]
     public void A_campaign_goes_on_with_the_seeds_that_have_not_passed_on_its_build()
     {
         Assert.Equal((1, 0, 1), Counts("one", "2"));
@@ -93,6 +95,7 @@ public sealed class SeedCampaignTests : IDisposable
     }
 
     [Fact]
+    [Long]
     public void A_campaign_of_fresh_seeds_ends_with_a_summary_when_it_is_stopped()
     {
         var output = new StringWriter();

@@ -82,6 +82,7 @@ public sealed class AccessKeyTests : IDisposable
     }
 
     [Fact]
+    [Long]
     public async Task Keys_outlast_a_restart_but_not_another_key_file()
     {
         string id;

@@ -17,6 +17,7 @@ public sealed class ConsoleLabTests : IAsyncLifetime
     public ValueTask DisposeAsync() => _console.DisposeAsync();
 
     [Fact]
+    [Long]
     public async Task Killing_the_leader_pauses_leader_based_writes_and_loses_no_acknowledged_write()
     {
         await ChangeAsync(HttpMethod.Post, "stream?workload=plain");

@@ -15,6 +15,7 @@ public sealed class CertificateTests : IDisposable
     public void Dispose() => _directory.Dispose();
 
     [Fact]
+    [Long]
     public async Task A_node_that_could_not_connect_again_must_not_stop_and_its_peers_are_not_given_up()
     {
         using var authority = _maker.MakeAuthority("one", Year);

@@ -16,6 +16,7 @@ public sealed class MembershipTests : IDisposable
     public void Dispose() => _directory.Dispose();
 
     [Fact]
+    [Long]
     public async Task A_node_joins_and_leaves_and_another_is_removed_when_it_is_dead()
     {
         var nodes = NodeConfiguration.Growing(_directory.Path, first: 3, joining: 2);

@@ -11,6 +11,7 @@ public sealed class RejoinTests : IDisposable
     public void Dispose() => _directory.Dispose();
 
     [Fact]
+    [Long]
     public async Task A_node_that_has_left_stays_out_until_its_token_changes()
     {
         var nodes = NodeConfiguration.Cluster(_directory.Path, 2);

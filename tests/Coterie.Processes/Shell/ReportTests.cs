@@ -88,6 +88,7 @@ public sealed class ReportTests(SharedCluster shared)
     }
 
     [Fact]
+    [Long]
     public async Task Two_slow_disks_of_three_are_findings_although_neither_node_is_sick()
     {
         await using var cluster = await DevCluster.StartAsync(new Dictionary<string, string> { ["COTERIE__Timeouts__Write"] = "10s" });

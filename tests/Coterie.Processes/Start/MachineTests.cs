@@ -30,6 +30,7 @@ public sealed class MachineTests : IDisposable
     }
 
     [Fact]
+    [Long]
     public async Task One_service_runs_two_nodes_and_loses_one_by_a_leave()
     {
         await using var service = Start(nodes: 2);

@@ -4,7 +4,6 @@ using Coterie.Simulator.Tests.Runs;
 
 namespace Coterie.Simulator.Tests.Members;
 
-[Quick]
 public sealed class NewTableTests
 {
     private static readonly TimeSpan Moment = TimeSpan.FromMilliseconds(50);

@@ -10,7 +10,7 @@ namespace Coterie.Simulator.Tests.Runs;
 /// </summary>
 internal static class Rotation
 {
-    public const int Shares = 5;
+    public const int Shares = 10;
 
     /// <summary>Skips the current test if another share is selected. <c>test.sh</c> knows the reason, and does not list the test.</summary>
     public static void SkipUnlessDue() => Assert.SkipWhen(
