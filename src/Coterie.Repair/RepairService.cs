@@ -182,11 +182,20 @@ public sealed class RepairService : BackgroundLoop
 
     private void Record(RepairTarget target, PairMarks? before, RepairPart part)
     {
-        var isCompared = part is { Failure: null, End.IsPostponed: false };
-        _resting.Exchanged(target, before, isCompared && part is { End.IsRefilling: false, Figures.RowsDifferent: 0 }, Now);
+        if (part is { Failure: null, End.IsPostponed: true })
+        {
+            using (_lock.Enter())
+            {
+                _schedule.Postponed(target, Now);
+            }
+
+            return;
+        }
+
+        _resting.Exchanged(target, before, part is { Failure: null, End.IsRefilling: false, Figures.RowsDifferent: 0 }, Now);
         using (_lock.Enter())
         {
-            if (isCompared && part.End.Counts)
+            if (part.Failure is null && part.End.Counts)
             {
                 _schedule.Exchanged(target);
             }
@@ -198,8 +207,8 @@ public sealed class RepairService : BackgroundLoop
 
             // An incomplete replica is normally compared again early, but not while its ranges move: a new replica is complete once it
             // has compared with enough peers, and the move's next step makes the target due again.
-            var succeeded = isCompared && (!part.End.IsRefilling || target.Group.IsMoving);
-            _schedule.Ended(target, succeeded, Now, wasTooSoon: isCompared && !part.End.Counts);
+            var succeeded = part.Failure is null && (!part.End.IsRefilling || target.Group.IsMoving);
+            _schedule.Ended(target, succeeded, Now, wasTooSoon: part is { Failure: null, End.Counts: false });
         }
     }
 

@@ -99,6 +99,32 @@ public sealed class RepairScheduleTests
         Assert.Equal(Second, Next(At(30)));
     }
 
+    [Theory]
+    [InlineData(20, 27)]
+    [InlineData(300, 61)]
+    public void A_postponed_target_is_due_when_the_hints_stop_or_after_an_interval(int lastHint, int due)
+    {
+        var far = First with { Distance = Neighbours.OtherDatacenter };
+        Update(At(0), far);
+        _schedule.Returned(far.Peer, At(0));
+        _schedule.Postponed(far, At(1));
+        Update(At(1), far);
+
+        Assert.Equal(due, Enumerable.Range(1, 100).First(second =>
+        {
+            _schedule.ObserveHints(hints: Math.Min(second, lastHint + 1), At(second));
+            return Next(At(second)) is not null;
+        }));
+    }
+
+    [Fact]
+    public void A_target_is_due_at_once_if_the_hints_stopped_while_it_was_being_postponed()
+    {
+        Update(At(0), First);
+        _schedule.Postponed(First, At(1));
+        Assert.Equal(First, Next(At(1)));
+    }
+
     [Fact]
     public void A_returning_peer_never_postpones_a_due_target()
     {

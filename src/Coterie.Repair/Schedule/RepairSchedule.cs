@@ -25,8 +25,8 @@ internal sealed class RepairSchedule(NodeId self, RepairOptions options)
         _queues.Clear();
         foreach (var target in targets)
         {
-            var known = before.GetValueOrDefault(target.Key);
-            var entry = new Entry(target) { Due = known?.Due ?? now, IsNew = known?.IsNew ?? true, WasTooSoon = known?.WasTooSoon == true };
+            var entry = before.GetValueOrDefault(target.Key) ?? new Entry { Target = target, Due = now };
+            entry.Target = target;
             Enqueue(_entries[target.Key] = entry);
         }
 
@@ -77,13 +77,36 @@ internal sealed class RepairSchedule(NodeId self, RepairOptions options)
         {
             entry.Due = now + (entry.Class.IsAwaited ? options.AwaitedRetryPause : succeeded ? options.Interval : options.RetryPause);
             entry.IsNew &= !succeeded;
-            entry.WasTooSoon = wasTooSoon;
+            (entry.WasTooSoon, entry.IsPostponed) = (wasTooSoon, false);
             Requeue(entry);
         }
     }
 
-    /// <inheritdoc cref="ReturnedPeers.Observe"/>
-    public void ObserveHints(long hints, TimeSpan now) => _returned.Observe(hints, now);
+    /// <summary>Records a comparison that was only begun. It is due when the hints have stopped, or after the usual interval.</summary>
+    public void Postponed(RepairTarget target, TimeSpan now)
+    {
+        if (_entries.TryGetValue(target.Key, out var entry))
+        {
+            entry.IsPostponed = AwaitsHints(entry.Class);
+            entry.Due = entry.IsPostponed ? now + options.Interval : now;
+            Requeue(entry);
+        }
+    }
+
+    /// <summary>Ends the delays of <see cref="ReturnedPeers"/> that are over, and makes their postponed comparisons due.</summary>
+    public void ObserveHints(long hints, TimeSpan now)
+    {
+        if (!_returned.Observe(hints, now))
+        {
+            return;
+        }
+
+        foreach (var entry in _entries.Values.Where(entry => entry.IsPostponed && !AwaitsHints(entry.Class)))
+        {
+            (entry.Due, entry.IsPostponed) = (now, false);
+            Requeue(entry);
+        }
+    }
 
     /// <summary>Schedules all targets shared with a returning peer soon, since it has missed writes.</summary>
     public void Returned(NodeId peer, TimeSpan now)
@@ -131,16 +154,18 @@ internal sealed class RepairSchedule(NodeId self, RepairOptions options)
         queue.Add(entry);
     }
 
-    private sealed class Entry(RepairTarget target)
+    private sealed class Entry
     {
-        public RepairTarget Target => target;
+        public required RepairTarget Target { get; set; }
 
         public required TimeSpan Due { get; set; }
 
         /// <summary>Whether the target has not been compared successfully yet.</summary>
-        public required bool IsNew { get; set; }
+        public bool IsNew { get; set; } = true;
 
-        public required bool WasTooSoon { get; set; }
+        public bool WasTooSoon { get; set; }
+
+        public bool IsPostponed { get; set; }
 
         /// <summary>
         /// The lowest goes first. A move's comparison that was too soon loses its rank, because it may be waiting for a refill. With many

@@ -6,7 +6,7 @@ namespace Coterie.Repair.Schedule;
 /// </summary>
 /// <remarks>
 /// A refill must not wait, because its replica serves no reads and causes hints until it ends. Only an exchange tells whether a peer needs
-/// one. So a delayed comparison is begun, and postponed if both replicas are complete.
+/// one. So a delayed comparison is begun when it is due, and postponed if both replicas are complete.
 /// </remarks>
 internal sealed class ReturnedPeers
 {
@@ -31,8 +31,10 @@ internal sealed class ReturnedPeers
 
     /// <summary>Ends the delay for each peer once the hints have stopped, or once it has lasted too long.</summary>
     /// <param name="hints">The number of hints that this node has delivered or received so far.</param>
-    public void Observe(long hints, TimeSpan now)
+    /// <returns>Whether a delay has ended.</returns>
+    public bool Observe(long hints, TimeSpan now)
     {
+        var delayed = _returnedAt.Count;
         (_lastHint, _hints) = (hints == _hints ? _lastHint : now, hints);
         foreach (var (peer, since) in _returnedAt)
         {
@@ -41,6 +43,8 @@ internal sealed class ReturnedPeers
                 _returnedAt.Remove(peer);
             }
         }
+
+        return _returnedAt.Count < delayed;
     }
 
     public bool Delays(TargetClass kind) => kind is { IsFar: true, IsAwaited: false } && _returnedAt.ContainsKey(kind.Peer);

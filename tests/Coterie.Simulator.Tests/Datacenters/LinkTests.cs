@@ -90,8 +90,16 @@ public sealed class LinkTests
             script.CutOff("dc2");
             script.WriteLocally(Inserts(Enumerable.Range(0, 4_000), "v"));
             script.Wait(60);
+            var healed = script.Now;
             script.Heal();
             Assert.True(script.Cluster.AwaitHandedOff(Script.Limit));
+
+            // A postponed comparison does not count as one.
+            var near = script.Cluster.Nodes[0].Node!;
+            var pairs = script.Cluster.Nodes.SelectMany(node => node.Node!.Repair!.Pairs()
+                .Where(pair => node.Node == near || pair.Peer == near.Id)).ToList();
+            Assert.NotEmpty(pairs);
+            Assert.DoesNotContain(pairs, pair => pair.EqualAt > healed);
 
             // The far replicas may repair each other, which does not use the link.
             Assert.Equal(0, script.Cluster.Nodes[0].Node!.Counters.Repair.Total().RowsSent);
