@@ -97,7 +97,7 @@ public sealed class RangeCleaner(
             await pending.SaveAsync(range, Stopping);
         }
 
-        var removal = new RangeRemoval(range, engine.Format, evict);
+        var removal = new RangeRemoval(range, evict);
         if (!writer.TryEnqueue(removal) || await removal.Done != WriteResult.Durable)
         {
             throw new IOException("Rows of a range that this node no longer owns could not be removed.");
@@ -106,5 +106,5 @@ public sealed class RangeCleaner(
         ReplicaLog.RangeRemoved(logger, entry.Table);
     }
 
-    private bool IsEmpty(KeyRange range) => engine.HasNoRows(range) && (engine.Format < StorageAreas.PaxosSince || PartitionStates.IsEmpty(engine, range));
+    private bool IsEmpty(KeyRange range) => engine.HasNoRows(range) && PartitionStates.IsEmpty(engine, range);
 }

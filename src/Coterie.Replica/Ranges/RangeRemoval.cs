@@ -1,4 +1,3 @@
-using Coterie.Model.Formats;
 using Coterie.Model.Keys;
 using Coterie.Replica.Paxos.State;
 using Coterie.Storage;
@@ -7,7 +6,7 @@ using Coterie.Storage.Writer;
 namespace Coterie.Replica.Ranges;
 
 /// <summary>Deletes a range's rows and Paxos state. The writer updates the Merkle trees; index entries are swept later.</summary>
-internal sealed class RangeRemoval(KeyRange range, FormatLevel format, Action<KeyRange> evict) : AwaitedWrite
+internal sealed class RangeRemoval(KeyRange range, Action<KeyRange> evict) : AwaitedWrite
 {
     public override int Bytes => range.Lower.Length + range.Upper.Length;
 
@@ -16,10 +15,7 @@ internal sealed class RangeRemoval(KeyRange range, FormatLevel format, Action<Ke
     public override void AppendTo(StorageBatch batch)
     {
         batch.DeleteRange(StorageArea.Data, range.Lower, range.Upper);
-        if (format >= StorageAreas.PaxosSince)
-        {
-            PartitionStates.Remove(range, batch);
-        }
+        PartitionStates.Remove(range, batch);
     }
 
     public override void Completed(WriteResult result)

@@ -170,7 +170,7 @@ public sealed class PaxosHandlerTests : IReplyChannel, IMessenger, ILiveness, ID
             Accept(Proposal(2, "next", after: 1));
         }
 
-        _replica.Complete(new RangeRemoval(KeyRange.Of(ReplicaFixture.Table), _replica.Engine.Format, _paxos.Evict));
+        _replica.Complete(new RangeRemoval(KeyRange.Of(ReplicaFixture.Table), _paxos.Evict));
         var pending = _pendingProposals.Forget(static (_, _) => false).Select(static name => PartitionStates.KeyOf(name.Span));
         _replica.Complete(new PendingProposalRemoval(_paxos.States, [.. pending.Select(_paxos.States.Rent)]));
 

@@ -18,7 +18,7 @@ using static Coterie.Replica.Tests.TestRing;
 namespace Coterie.Replica.Tests.Ranges;
 
 /// <summary>Tests which rows a node removes when ranges move, and what it reports. The loop runs within the clock's steps.</summary>
-public sealed class RangeCleanerTests : IAsyncDisposable, IStorageWriter
+public sealed class RangeCleanerTests : IAsyncLifetime, IStorageWriter
 {
     private static readonly Token Own = new(1_500);
     private readonly ReplicaFixture _replica = new();
@@ -124,7 +124,6 @@ public sealed class RangeCleanerTests : IAsyncDisposable, IStorageWriter
     [Fact]
     public async Task Paxos_state_is_removed_from_a_range_without_rows()
     {
-        await _replica.Engine.RaiseFormatAsync(FormatLevel.Newest);
         byte[] state = [.. "s"u8, .. RowAt(Own.Value)];
         await PutAsync(StorageArea.Agreements, state);
         Join();
@@ -170,6 +169,8 @@ public sealed class RangeCleanerTests : IAsyncDisposable, IStorageWriter
             Assert.Equal(new RingProgress(_replica.Current.Ring.Epoch, all, unready).ToBytes(), _replica.LastBody);
         }
     }
+
+    public ValueTask InitializeAsync() => _replica.Engine.RaiseFormatAsync(FormatLevel.Newest);
 
     public ValueTask DisposeAsync() => _cleaner.DisposeAsync();
 
