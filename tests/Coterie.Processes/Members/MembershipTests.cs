@@ -16,7 +16,6 @@ public sealed class MembershipTests : IDisposable
     public void Dispose() => _directory.Dispose();
 
     [Fact]
-    [Long]
     public async Task A_node_joins_and_leaves_and_another_is_removed_when_it_is_dead()
     {
         var nodes = NodeConfiguration.Growing(_directory.Path, first: 3, joining: 2);
@@ -176,7 +175,6 @@ public sealed class MembershipTests : IDisposable
     }
 
     [Fact]
-    [Long]
     public async Task Two_emptied_nodes_continue_from_the_third_and_an_old_disk_is_shut_out()
     {
         var nodes = NodeConfiguration.Cluster(_directory.Path, 3);
