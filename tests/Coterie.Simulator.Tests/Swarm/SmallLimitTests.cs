@@ -1,3 +1,4 @@
+using Coterie.Simulator.Cluster;
 using Coterie.Simulator.Faults;
 using Coterie.Simulator.Swarm;
 
@@ -8,8 +9,7 @@ public sealed class SmallLimitTests
 {
     private const int SeedsMax = 200_000;
 
-    /// <summary>All but two, which change no trace in the seeds that this test tries.</summary>
-    public static TheoryData<Limit> Limits => [.. Enum.GetValues<Limit>().Except([Limit.RowCache, Limit.BackgroundRepairs])];
+    public static TheoryData<Limit> Limits => [.. Enum.GetValues<Limit>()];
 
     [Theory]
     [Long]
@@ -23,7 +23,7 @@ public sealed class SmallLimitTests
         Enum[] chosen = [.. traits, Layout.OneDatacenter, Layout.ThreeCopies, Layout.WithHints];
         var seeds = Enumerable.Range(1, SeedsMax).Select(static seed => (ulong)seed).Where(seed => new SwarmPlan(seed).HasAll(chosen));
 
-        Assert.Contains(seeds.Take(5), seed => TraceOf(seed, others) != TraceOf(seed, [.. others, limit]));
+        Assert.Contains(seeds.Take(100), seed => TraceOf(seed, others) != TraceOf(seed, [.. others, limit]));
     }
 
     private static Feature FeatureOf(Limit limit) => limit switch
@@ -35,9 +35,15 @@ public sealed class SmallLimitTests
         Limit.FeedOutbox => Feature.Projection,
         Limit.WriterQueue => Feature.Projection,
         Limit.CoordinatorWindow => Feature.LoggedBatches,
+        Limit.BackgroundRepairs => Feature.WritesAtOne,
         _ => Feature.Rows,
     };
 
-    private static ulong TraceOf(ulong seed, List<Enum> without) =>
-        new SwarmRun { Reduction = new([.. without], 0) }.Run(seed).ThrowIfWrong().TraceHash;
+    /// <summary>A miss of the row cache takes no virtual time, so it shows only in the count.</summary>
+    private static (ulong Hash, long CacheMisses) TraceOf(ulong seed, List<Enum> without)
+    {
+        SimulatedCluster? cluster = null;
+        var run = new SwarmRun { Reduction = new([.. without], 0), Plant = started => cluster = started }.Run(seed).ThrowIfWrong();
+        return (run.TraceHash, cluster!.Nodes.Sum(static node => node.Node?.Rows.Lookups.Misses ?? 0));
+    }
 }

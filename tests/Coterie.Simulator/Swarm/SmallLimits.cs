@@ -84,7 +84,9 @@ internal static class SmallLimits
             {
                 Coordinator = node.Coordinator with { WritesInFlightMax = size, ReadsInFlightMax = size },
             },
-            Limit.BackgroundRepairs => node with { Coordinator = node.Coordinator with { BackgroundRepairsMax = size } },
+
+            // Two of these seldom overlap on one node, so the smallest limit drops them all.
+            Limit.BackgroundRepairs => node with { Coordinator = node.Coordinator with { BackgroundRepairsMax = size - 1 } },
             _ => throw new ArgumentOutOfRangeException(nameof(limit)),
         };
     }
