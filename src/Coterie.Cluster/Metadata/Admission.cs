@@ -104,23 +104,19 @@ public sealed class Admission(MetadataService metadata, MemberSearch search, ILo
                 problem ??= $"{first}, which is on the same machine, must become a member first";
             }
 
-            if (problem is null && MetadataTransition.Apply(metadata.Current, new AddNode(node, gone)) is { Changed: false, Refusal: ChangeRefusal.None })
-            {
-                // A retry from a node that was already admitted. Committing it again would waste an epoch.
-                reply.Send(ReplyStatus.Ok, MetadataMessages.Snapshot(metadata.Current));
-                return;
-            }
-
             if (problem is null)
             {
-                var result = await metadata.ChangeAsync(new AddNode(node, gone), CancellationToken.None);
-                if (result.Outcome.Refusal == ChangeRefusal.None)
+                // A node repeats its request if it was refused or missed the reply. Committing each of those would waste an epoch.
+                var change = new AddNode(node, gone);
+                var outcome = MetadataTransition.Apply(metadata.Current, change);
+                outcome = outcome.Changed ? (await metadata.ChangeAsync(change, CancellationToken.None)).Outcome : outcome;
+                if (outcome.Refusal == ChangeRefusal.None)
                 {
                     reply.Send(ReplyStatus.Ok, MetadataMessages.Snapshot(metadata.Current));
                     return;
                 }
 
-                problem = result.Outcome.Message;
+                problem = outcome.Message;
             }
         }
         catch (MetadataUnavailableException unavailable)

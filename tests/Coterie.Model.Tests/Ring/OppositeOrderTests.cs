@@ -134,6 +134,16 @@ public sealed class OppositeOrderTests
         Assert.Equal([Id(2), Id(3), Id(5)], again.Nodes.Keys.Except(again.Ring.Gone));
     }
 
+    /// <summary>Members with an earlier version must come to the same result, so the rule depends on the format level.</summary>
+    [Fact]
+    public void With_fewer_nodes_than_replicas_a_node_can_be_replaced_but_not_removed()
+    {
+        var few = TestSchema.After(Three, new CreateKeyspace(TestSchema.Keyspace("wide", 4), false)) with { FormatLevel = new(12) };
+        Refused(few, Remove(1), "would have 2 nodes left");
+        Assert.Equal([Id(1)], TestSchema.After(few, new AddNode(Node(4), Id(1))).Ring.Gone);
+        Refused(few with { FormatLevel = new(11) }, new AddNode(Node(4), Id(1)), "would have 3 nodes left");
+    }
+
     [Fact]
     public void A_joining_node_can_be_decommissioned_and_then_kept()
     {

@@ -92,13 +92,40 @@ public sealed class MachineTests
         Assert.Contains("which would have 2 machines left", refusals[1], StringComparison.Ordinal);
     });
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public void A_dead_node_is_replaced_although_there_are_fewer_machines_than_copies(int furtherNodes) => Script.Run(new(), script =>
+    {
+        if (furtherNodes > 0)
+        {
+            script.Cluster.JoinBeside(script.Cluster.Nodes[0]);
+            script.Cluster.AwaitServing(MoveLimit);
+        }
+
+        script.Must($"CREATE KEYSPACE wide WITH replication = {new Replication(4)}", "CREATE TABLE wide.t (p int PRIMARY KEY)");
+        script.Must("INSERT INTO wide.t (p) VALUES (1)");
+        var dead = script.Cluster.Nodes[2];
+        dead.Kill();
+        script.Cluster.Forget(dead);
+        script.Cluster.Join(dead);
+        script.Cluster.AwaitServing(Script.Limit);
+
+        Assert.Equal(3 + furtherNodes, script.Cluster.Newest.Nodes.Count);
+        Assert.Equal([1], script.Longs("SELECT count(*) FROM wide.t"));
+    });
+
     [Fact]
     public void A_node_is_not_admitted_to_a_machine_in_another_rack() => Script.Run(new() { Racks = 3 }, script =>
     {
         var stray = script.Cluster.JoinBeside(script.Cluster.Nodes[0]);
         stray.Rack = "rack2";
         script.Await(() => stray.Node?.Status.Obstacle?.Contains("must be in its rack, dc1/rack1", StringComparison.Ordinal) == true);
-        Assert.Equal(3, script.Cluster.Newest.Nodes.Count);
+        var epoch = script.Cluster.Newest.Epoch;
+        script.Wait(5);
+
+        // The node keeps asking, which must not fill the metadata log.
+        Assert.Equal((3, epoch), (script.Cluster.Newest.Nodes.Count, script.Cluster.Newest.Epoch));
     });
 
     [Fact]

@@ -1,3 +1,4 @@
+using Coterie.Model.Formats;
 using Coterie.Model.Schema;
 
 namespace Coterie.Model.Metadata.Ring;
@@ -6,8 +7,12 @@ namespace Coterie.Model.Metadata.Ring;
 /// <remarks>A machine's last node must also leave a machine for each replica. Otherwise one disk could hold a quorum.</remarks>
 public static class LeavingRules
 {
+    /// <summary>The first format level at which a node can be replaced where there are too few nodes or machines already.</summary>
+    private static readonly FormatLevel ReplacesAmongFewSince = new(12);
+
     /// <summary>Returns why the node cannot leave; null if it can.</summary>
-    internal static string? Problem(ClusterMetadata metadata, NodeInfo node)
+    /// <param name="successor">The new member that replaces the node, if any.</param>
+    internal static string? Problem(ClusterMetadata metadata, NodeInfo node, NodeInfo? successor)
     {
         var left = metadata.Nodes.Values.Where(other => other.Id != node.Id && !metadata.Ring.Leaving.Contains(other.Id)).ToList();
         if (left.Count == 0)
@@ -17,6 +22,8 @@ public static class LeavingRules
 
         var endsMachine = !left.Exists(other => other.Machine == node.Machine);
         var counted = endsMachine ? [.. left.DistinctBy(static other => other.Machine)] : left;
+        var keepsCount = successor is not null && metadata.FormatLevel >= ReplacesAmongFewSince
+            && (!endsMachine || left.Count(other => other.Machine == successor.Machine) == 1);
         var unit = counted.Count == left.Count ? "node" : "machine";
 
         // Skip dropped keyspaces, which may lose replicas, unless they are leader-based: a leaving Raft member needs a replacement.
@@ -27,7 +34,7 @@ public static class LeavingRules
             where keyspace.IsLeaderBased || metadata.Keyspaces.ContainsKey(keyspace.Name)
             from place in CopyPlace.Of(keyspace.RequestedReplication)
             let there = counted.Count(place.Has)
-            where place.Has(node) && there < place.Copies
+            where place.Has(node) && there < place.Copies && !(keepsCount && place.Has(successor!))
             select $"Keyspace '{keyspace.Name}' keeps {place.Copies} replicas in the {place.Name}, "
                 + $"which would have {Count(there, unit)} left"
                 + $"{(LeavingIn(metadata, place) is { Length: > 0 } others ? $" when {others} gone, too" : "")}"

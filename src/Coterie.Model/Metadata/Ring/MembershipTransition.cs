@@ -60,7 +60,7 @@ internal static class MembershipTransition
         return (AddressTransition.Conflict(metadata, node) ?? MachineProblem(metadata, node)) is { } conflict ? Refused(metadata, conflict)
             : !node.Tokens.IsEmpty ? Refused(metadata, "A new member has no tokens yet")
             : metadata.Nodes.Count >= Limits.NodesMax ? new ChangeOutcome(metadata, false, ChangeRefusal.LimitReached, $"The cluster has {Limits.NodesMax} nodes already, the most allowed")
-            : Replace(metadata, AddressTransition.Record(metadata, node), add.Replaces);
+            : Replace(metadata, AddressTransition.Record(metadata, node), add);
     }
 
     /// <summary>Why the node cannot be on its machine, which lies within one rack; null if it can.</summary>
@@ -78,18 +78,18 @@ internal static class MembershipTransition
             : metadata;
 
     /// <summary>Adds the new node and removes the one that it replaces, atomically.</summary>
-    private static ChangeOutcome Replace(ClusterMetadata metadata, ClusterMetadata added, NodeId? replaced)
+    private static ChangeOutcome Replace(ClusterMetadata metadata, ClusterMetadata added, AddNode add)
     {
-        if (replaced is not { } gone || added.Ring.Gone.Contains(gone))
+        if (add.Replaces is not { } gone || added.Ring.Gone.Contains(gone))
         {
             return Done(added);
         }
 
-        var outcome = Remove(added, new RemoveNode(gone, IsGone: true));
+        var outcome = Remove(added, new RemoveNode(gone, IsGone: true), successor: add.Node);
         return outcome.Changed ? outcome : outcome with { Metadata = metadata };
     }
 
-    private static ChangeOutcome Remove(ClusterMetadata metadata, RemoveNode remove)
+    private static ChangeOutcome Remove(ClusterMetadata metadata, RemoveNode remove, NodeInfo? successor = null)
     {
         if (!metadata.Nodes.TryGetValue(remove.Node, out var node))
         {
@@ -97,7 +97,7 @@ internal static class MembershipTransition
         }
 
         var ring = metadata.Ring;
-        if (!ring.Leaving.Contains(node.Id) && LeavingRules.Problem(metadata, node) is { } problem)
+        if (!ring.Leaving.Contains(node.Id) && LeavingRules.Problem(metadata, node, successor) is { } problem)
         {
             return Refused(metadata, problem);
         }
