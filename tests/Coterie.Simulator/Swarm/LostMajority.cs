@@ -3,6 +3,7 @@ using Coterie.Cluster.Metadata.View;
 using Coterie.Model.Consistency;
 using Coterie.Model.Ids;
 using Coterie.Model.Metadata.Ring;
+using Coterie.Repair;
 using Coterie.Simulator.Cluster;
 using Coterie.Simulator.Faults;
 using Coterie.Simulator.Kernel;
@@ -20,7 +21,7 @@ internal sealed class LostMajority(SimulatedCluster cluster, FaultPlan faults)
 
     private readonly SeededRandom _random = cluster.Simulation.RandomStream("lost majority");
 
-    /// <param name="repairTime">The time within which anti-entropy has compared all replicas.</param>
+    /// <param name="repairTime">The least time that replicas get to become equal.</param>
     /// <returns>False if the cluster has too few copies to lose two nodes.</returns>
     /// <exception cref="SimulationViolationException">The cluster does not recover.</exception>
     public bool TryRun(TimeSpan repairTime)
@@ -32,7 +33,7 @@ internal sealed class LostMajority(SimulatedCluster cluster, FaultPlan faults)
 
         AwaitWhole("before the loss");
         cluster.AwaitHandedOff(Limit);
-        cluster.Simulation.RunFor(repairTime);
+        AwaitCompared(repairTime);
         var gone = AreMostVoters(lost) && lost.TrueForAll(MayBeGone) && _random.Chance(0.5) ? lost : [];
         ImmutableSortedSet<NodeId> named = [.. gone.Select(static node => node.Node!.Id)];
         foreach (var node in lost)
@@ -127,13 +128,27 @@ internal sealed class LostMajority(SimulatedCluster cluster, FaultPlan faults)
         return answer.Task;
     }
 
-    private void AwaitWhole(string when)
+    /// <summary>With small limits and far data centres, one comparison can take longer than <paramref name="least"/>.</summary>
+    private void AwaitCompared(TimeSpan least)
     {
-        for (var end = cluster.Simulation.Now + Limit; !cluster.Nodes.All(static node => node.IsWhole);)
+        var begun = cluster.Nodes.Select(static node => (node.Node!.Repair!, node.Node.Time.GetUtcNow())).ToList();
+        cluster.Simulation.RunFor(least);
+        Await(() => begun.TrueForAll(HasComparedAll), "before the loss, not all replicas were compared");
+
+        static bool HasComparedAll((RepairService Repair, DateTimeOffset Since) node) =>
+            node.Repair.Pairs().All(pair => pair.EqualAt >= node.Since);
+    }
+
+    private void AwaitWhole(string when) =>
+        Await(() => cluster.Nodes.All(static node => node.IsWhole), $"{when}, not all nodes have their data");
+
+    private void Await(Func<bool> condition, string failure)
+    {
+        for (var end = cluster.Simulation.Now + Limit; !condition();)
         {
             if (cluster.Simulation.Now > end)
             {
-                throw new SimulationViolationException($"{when}, not all nodes have their data within {Limit}\n{cluster.DescribeRing()}");
+                throw new SimulationViolationException($"{failure} within {Limit}\n{cluster.DescribeRing()}");
             }
 
             cluster.Simulation.RunFor(TimeSpan.FromSeconds(1));
