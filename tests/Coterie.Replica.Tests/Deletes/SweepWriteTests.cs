@@ -36,6 +36,14 @@ public sealed class SweepWriteTests : SweepFixture
     }
 
     [Fact]
+    public async Task A_removal_of_the_same_keys_in_another_area_does_not_affect_the_rows()
+    {
+        await PutAsync("a", (RowKey(1), Tombstone(5, Old)), (RowKey(1), Live));
+        await SettleAsync(static batch => batch.DeleteRange(StorageArea.Hints, KeyOf(1), KeyOf(2)), [new(KeyOf(1), Live)]);
+        Assert.Equal(Live, Row("a", RowKey(1)));
+    }
+
+    [Fact]
     public async Task A_row_that_is_not_cached_is_not_judged_by_its_latest_change_alone()
     {
         await PutAsync("a", (RowKey(1), Tombstone(5, Old)), (RowKey(1), Live));
