@@ -224,6 +224,11 @@ public sealed class SimulatedCluster
         }
 
         var staying = _nodes.FindAll(one => !one.WasToldToLeave && metadata.MemberAt(one.Peer) is not null && !one.WasGivenUp);
+        if (metadata.FormatLevel < LeavingRules.ReplacesAmongFewSince)
+        {
+            staying = [.. staying.DistinctBy(one => metadata.Nodes[metadata.MemberAt(one.Peer)!.Value].Machine)];
+        }
+
         return metadata.Keyspaces.Values.All(keyspace =>
             TryChange(by, new AlterKeyspace(keyspace.Name, IfExists: true, Altered(keyspace.Replication), null, null)));
 

@@ -8,7 +8,7 @@ namespace Coterie.Model.Metadata.Ring;
 public static class LeavingRules
 {
     /// <summary>The first format level at which a node can be replaced where there are too few nodes or machines already.</summary>
-    private static readonly FormatLevel ReplacesAmongFewSince = new(12);
+    public static FormatLevel ReplacesAmongFewSince { get; } = new(12);
 
     /// <summary>Returns why the node cannot leave; null if it can.</summary>
     /// <param name="successor">The new member that replaces the node, if any.</param>
