@@ -54,7 +54,7 @@ internal sealed class GroupMember : IAsyncDisposable
         _restore = new MemberRestore(_context, State, stored.IsFetching, Restored);
         _stamps = new TimestampProposer(_context);
         _driver = new RaftDriver(_context, messages, _requests, State, _restore, _stamps, LogWritten);
-        _memberChanges = new MemberChanges(_context, _stamps);
+        _memberChanges = new MemberChanges(_context, _stamps) { DividedAt = parts.GroupTables.DividedSince(group.Id) };
         Rounds = new RoundMember(_context, State.Snapshots, _stamps, _restore, RoundChanged);
         _restore.RestartGroupIfChosen();
     }
