@@ -224,6 +224,10 @@ internal sealed class Leadership
     public bool IsCaughtUp(int member) =>
         _followers[member] is { State: ProgressState.Stream, IsPassive: false } follower && follower.Match >= _log.Committed;
 
+    /// <summary>The members, this one included, that have the entry on disk and count toward a quorum, as a bit for each.</summary>
+    public ulong MembersWith(long index) =>
+        _log.Membership.Everyone.Where(member => CountedOf(member) >= index).Aggregate(0UL, static (all, member) => all | (1UL << member));
+
     public long? RestoredUpTo(int member) => _followers[member] is { IsRestoring: true } follower
         ? follower.State == ProgressState.Snapshot ? follower.Next - 1 : follower.Match
         : null;

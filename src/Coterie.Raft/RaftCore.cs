@@ -206,6 +206,10 @@ public sealed class RaftCore
     /// </summary>
     public bool IsCaughtUp(int member) => _leadership?.IsCaughtUp(member) ?? false;
 
+    /// <summary>True if this member leads, and the entry is on a majority of the voters that would remain without the given one.</summary>
+    public bool IsOnMajorityWithout(int member, long index) =>
+        _leadership is { } leadership && Log.Membership.With(member, MemberRole.None).IsMajority(leadership.MembersWith(index));
+
     /// <summary>
     /// The index after which a member needs this leader's entries, if it fetches a snapshot or still catches up from one; otherwise null.
     /// If those entries are compacted meanwhile, the member must fetch another snapshot.

@@ -15,6 +15,9 @@ internal sealed class MemberChanges(MemberContext member, TimestampProposer stam
     private (Epoch Epoch, long Term) _divided;
     private long _handedOverInTerm;
 
+    /// <summary>The entry that shows which members answer, and the situation in which it was proposed.</summary>
+    private (long Index, (long Term, Membership Members, ulong Wanted) For)? _probe;
+
     /// <summary>The epoch of a pending split, whose new groups start at its log entry; null if there is none.</summary>
     public Epoch? DividedAt { get; set; }
 
@@ -36,11 +39,27 @@ internal sealed class MemberChanges(MemberContext member, TimestampProposer stam
             }
         }
 
-        if (member.Core.Role == RaftRole.Leader && Next() is { } change && !(change.MemberId == member.MemberId && TryHandOver()))
+        if (member.Core.Role == RaftRole.Leader && Next() is { } change && !(change.MemberId == member.MemberId && TryHandOver())
+            && (change.Role != MemberRole.None || MayRemove(change.MemberId)))
         {
             // If the previous change is uncommitted or the learner has not caught up, the next tick retries.
             member.Core.ChangeMember(change.MemberId, change.Role, out _);
         }
+    }
+
+    /// <summary>
+    /// Whether a majority would remain without the member. A removal takes effect at once, so it would otherwise stop the group: for good,
+    /// if one of the others has lost its disk. Replies to earlier entries prove nothing, so an entry is proposed to find out.
+    /// </summary>
+    private bool MayRemove(int memberId)
+    {
+        var now = (member.Core.Term, member.Core.Log.Membership, member.Group.Roster.Wanted);
+        if (_probe is not { } earlier || !earlier.For.Equals(now))
+        {
+            _probe = stamps.TryProposeStamp(out var position) ? (position.Index, now) : null;
+        }
+
+        return _probe is { } probe && member.Core.IsOnMajorityWithout(memberId, probe.Index);
     }
 
     /// <summary>
