@@ -53,6 +53,8 @@ internal sealed class HintLedger(HintOptions options)
     /// <summary>A lower bound on the creation times of all hints, in Unix milliseconds; the maximum value if there are none.</summary>
     public long OldestCreated => _targets.Values.Select(static target => target.OldestSinceEmpty).DefaultIfEmpty(long.MaxValue).Min();
 
+    public long CountOf(NodeId node) => _targets.GetValueOrDefault(node)?.Count ?? 0;
+
     /// <summary>Adds the totals found in the store at startup.</summary>
     public void Load(IReadOnlyList<HintsOfTarget> found)
     {

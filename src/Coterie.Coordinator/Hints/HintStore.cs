@@ -119,7 +119,8 @@ public sealed class HintStore : IDisposable
                 drop = _ledger.TryTake(target, mutation.Length + HintRecord.OverheadBytes, new MutationReader(mutation).Created.Milliseconds, now, out var sequence);
                 if (drop is null)
                 {
-                    hint.Begin(target, sequence, mutation, sink, alive);
+                    // The first hint wakes the replay even if its target is down. That node may have left, and then no event follows.
+                    hint.Begin(target, sequence, mutation, sink, wakesReplay: alive || _ledger.CountOf(target) == 1);
                     _unsent.Enqueue(hint);
                 }
             }
@@ -205,7 +206,7 @@ public sealed class HintStore : IDisposable
 
     private void Stored(PendingHint hint, ReplyStatus status)
     {
-        var (target, bytes, sink, alive) = (hint.Target, hint.MutationBytes, hint.Sink, hint.TargetIsAlive);
+        var (target, bytes, sink, wakesReplay) = (hint.Target, hint.MutationBytes, hint.Sink, hint.WakesReplay);
         if (status == ReplyStatus.Ok)
         {
             Counters.Stored.Increment();
@@ -228,7 +229,7 @@ public sealed class HintStore : IDisposable
         hint.Clear();
         _pool.Return(hint);
         sink?.OnHint(status == ReplyStatus.Ok);
-        if (alive && status == ReplyStatus.Ok)
+        if (wakesReplay)
         {
             LockOrder.CheckNoneHeld();
             ReplayNeeded?.Invoke();
@@ -291,13 +292,13 @@ public sealed class HintStore : IDisposable
 
         public IHintSink? Sink { get; private set; }
 
-        public bool TargetIsAlive { get; private set; }
+        public bool WakesReplay { get; private set; }
 
         public ReadOnlySpan<byte> Request => _request.Span;
 
-        public void Begin(NodeId target, ulong sequence, ReadOnlySpan<byte> mutation, IHintSink? sink, bool targetIsAlive)
+        public void Begin(NodeId target, ulong sequence, ReadOnlySpan<byte> mutation, IHintSink? sink, bool wakesReplay)
         {
-            (Target, MutationBytes, Sink, TargetIsAlive) = (target, mutation.Length, sink, targetIsAlive);
+            (Target, MutationBytes, Sink, WakesReplay) = (target, mutation.Length, sink, wakesReplay);
             HintRecord.Write(_request, target, sequence, mutation);
         }
 

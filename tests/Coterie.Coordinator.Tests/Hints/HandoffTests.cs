@@ -38,6 +38,23 @@ public sealed class HandoffTests
         Assert.Equal(0, HintsOnDisk(cluster));
     }
 
+    /// <summary>A write that began before the node left may end afterwards, when no event announces the node any more.</summary>
+    [Fact]
+    public async Task Hints_that_are_stored_after_their_replica_has_left_go_to_the_current_replicas()
+    {
+        var cluster = new TestCluster(hints: Ages);
+        cluster.Leave(2);
+        await using var replayer = cluster.CreateReplayer();
+        replayer.Start(cluster.Time, static error => Assert.Fail(error.ToString()));
+        foreach (var key in new[] { "a", "b", "c" })
+        {
+            var mutation = TestCluster.Mutation(key, (RowKey(1), Value(10, "x")));
+            Assert.True(await AwaitedHint.StoreAsync(cluster.Hints, TestReplicas.Node(2), mutation));
+            await UntilAsync(cluster, () => cluster.Hints.Waiting().Count == 0);
+            Assert.NotNull(cluster.Look(1, key));
+        }
+    }
+
     /// <summary>The replica must be able to refuse it if the row has begun to move since.</summary>
     [Fact]
     public async Task A_hint_is_sent_with_the_epoch_by_which_it_was_routed()
