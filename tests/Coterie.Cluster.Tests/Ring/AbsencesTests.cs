@@ -49,6 +49,14 @@ public sealed class AbsencesTests
         Assert.Empty(_absences.For(TimeSpan.FromSeconds(1)));
     }
 
+    [Fact]
+    public void A_node_that_is_no_member_any_more_is_not_absent()
+    {
+        Look(isAlive: false, 0);
+        _absences.Update([], static _ => false);
+        Assert.Empty(_absences.For(TimeSpan.Zero));
+    }
+
     private void Look(bool isAlive, int secondsLater)
     {
         _time.Advance(TimeSpan.FromSeconds(secondsLater));

@@ -121,6 +121,51 @@ public sealed class MovingRangeTests
         Assert.Equal("", Names(group.Missing(Ids("1").Single(), [.. Ids("23")])));
     }
 
+    [Theory]
+    [InlineData("", "", false, "", "1 2 3 4")]
+    [InlineData("4", "", true, "4", "1 2 3")]
+    [InlineData("", "3", true, "1 2 4", "1 2 4")]
+    [InlineData("4", "3", true, "4", "1 2")]
+    public void Joining_and_leaving_replicas_decide_which_ones_receive_rows_and_which_ones_stay(
+        string joining, string leaving, bool isMoving, string receiving, string staying)
+    {
+        var group = new ReplicaGroup([.. Ids("1234")], []) { Joining = [.. Ids(joining)], Leaving = [.. Ids(leaving)] };
+        Assert.Equal((isMoving, receiving, staying), (group.IsMoving, Names(group.Receiving), Names(Ids("12345").Where(group.Stays))));
+    }
+
+    [Fact]
+    public void A_quorum_counts_all_data_centres_and_a_local_quorum_only_one_before_and_during_a_move()
+    {
+        var present = new ReplicaSet([.. Ids("123")], ["a", "a", "a"], "a", Copies(("a", 3)));
+        var toCome = new ReplicaSet([.. Ids("123456")], ["a", "a", "a", "b", "b", "b"], "a", Copies(("a", 3), ("b", 3)));
+        var moving = ReplicaSet.Moving(present, toCome, answerTogether: true, "a");
+        var quorum = new ReplicaRequirement(RequirementScope.Anywhere, 0) { Share = ReplicaShare.Majority };
+        var local = quorum with { Scope = RequirementScope.LocalDatacenter };
+        Assert.Equal((4, 2), (toCome.Required(quorum), toCome.Required(local)));
+        Assert.Equal((5, 2), (moving.Required(quorum), moving.Required(local)));
+
+        // The old replicas need no reply from the new data centre, so its own majority is enough.
+        Assert.Equal([new("a", 2), new("b", 2)], moving.MajorityByDatacenter!);
+    }
+
+    [Fact]
+    public void Replica_sets_have_the_same_quorums_only_with_the_same_nodes_and_factor()
+    {
+        Assert.True(Set("123").HasSameQuorums(Set("312")));
+        Assert.False(Set("123").HasSameQuorums(Set("423")));
+        Assert.False(Set("123").HasSameQuorums(Set("1234")));
+        Assert.False(Set("123").HasSameQuorums(new([.. Ids("123")], ["dc1", "dc1", "dc1"], "dc1", new SimpleStrategy(5))));
+    }
+
+    [Fact]
+    public void A_moving_replica_set_has_the_same_quorums_only_as_itself()
+    {
+        var moving = ReplicaSet.Moving(Set("123"), Set("124"), answerTogether: true, "dc1");
+        Assert.True(moving.HasSameQuorums(moving));
+        Assert.False(moving.HasSameQuorums(Set("1234")));
+        Assert.False(Set("1234").HasSameQuorums(moving));
+    }
+
     private static void AssertHeard(ReplicaSet moving, string present, string toCome, int answers, int old, int next)
     {
         for (var some = 0; some < 1 << moving.Count; some++)

@@ -26,6 +26,17 @@ public sealed class RaftMembershipPlanTests
     }
 
     [Fact]
+    public void A_group_with_scattered_ranges_is_split_into_equal_parts()
+    {
+        var cluster = Cluster(4, 8);
+        var division = Assert.IsType<DivideGroup>(Next(cluster));
+        var before = cluster.Ring.Leaders!.Weights();
+        var parts = Apply(cluster, division).Ring.Leaders!.Weights().RemoveRange(before.Keys.Where(group => group != division.Group));
+        Assert.Equal(division.Ends.Length + 1, parts.Count);
+        Assert.All(parts.Values, weight => Assert.Equal(before[division.Group] / parts.Count, weight, 9));
+    }
+
+    [Fact]
     public void Leaving_nodes_are_replaced_first_and_by_nodes_that_stay()
     {
         var cluster = Settle(Cluster(3, 6));

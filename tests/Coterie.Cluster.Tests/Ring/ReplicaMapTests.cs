@@ -1,5 +1,5 @@
-using Coterie.Cluster.Metadata.View;
 using Coterie.Cluster.Ring;
+using Coterie.Model.Consistency;
 using Coterie.Model.Ids;
 using Coterie.Model.Metadata;
 using Coterie.Model.Metadata.Ring;
@@ -133,7 +133,7 @@ public sealed class ReplicaMapTests
     [Fact]
     public void The_maps_follow_the_metadata_and_unchanged_ones_are_reused()
     {
-        var view = new SettableView();
+        var view = new TestCluster();
         var maps = new ReplicaMaps(view, "dc1");
         Assert.Null(maps.For("k"));
 
@@ -152,19 +152,42 @@ public sealed class ReplicaMapTests
         Assert.Null(maps.For("k"));
     }
 
-    private sealed class SettableView : IMetadataView
+    [Fact]
+    public void A_map_is_rebuilt_if_only_the_nodes_or_only_the_replication_changed()
     {
-        public ClusterMetadata Current { get; private set; } = ClusterMetadata.Empty;
+        var view = new TestCluster().Form(3, new SimpleStrategy(3));
+        var maps = new ReplicaMaps(view, "dc1");
+        Assert.Equal(3, maps.For("k")!.Lookup(new Token(0)).Count);
 
-        public event Action<ClusterMetadata, ClusterMetadata>? Changed;
+        view.Current = view.Current with { Nodes = view.Current.Nodes.Remove(TestNodes.Id(3)) };
+        Assert.Equal(2, maps.For("k")!.Lookup(new Token(0)).Count);
 
-        public void Apply(MetadataChange change)
-        {
-            var before = Current;
-            var outcome = MetadataTransition.Apply(before, change);
-            Assert.Equal(ChangeRefusal.None, outcome.Refusal);
-            Current = outcome.Metadata;
-            Changed?.Invoke(before, Current);
-        }
+        view.Current = view.Current with { Keyspaces = view.Current.Keyspaces.SetItem("k", new("k", new SimpleStrategy(1))) };
+        Assert.Equal(1, maps.For("k")!.Lookup(new Token(0)).Count);
+    }
+
+    [Fact]
+    public void Quorums_follow_the_replication_factor_even_with_too_few_nodes()
+    {
+        var replicas = ReplicaMap.Create([TestNodes.Node(1, tokens: 7)], new SimpleStrategy(3), "dc1").Lookup(new Token(0));
+
+        Assert.Equal(2, replicas.Required(new ReplicaRequirement(RequirementScope.Anywhere, 0) { Share = ReplicaShare.Majority }));
+    }
+
+    [Fact]
+    public void A_group_whose_ranges_never_moved_is_named_after_its_replicas()
+    {
+        var map = ReplicaMap.Create([TestNodes.Node(1, tokens: 7), TestNodes.Node(2, tokens: 9)], new SimpleStrategy(1), "dc1");
+
+        Assert.Equal([Tenure.NameOf([TestNodes.Id(1)]), Tenure.NameOf([TestNodes.Id(2)])], map.Groups.Select(group => group.Name));
+    }
+
+    [Fact]
+    public void Lists_of_replicas_that_differ_in_any_place_are_different_keys()
+    {
+        var key = new NodeSequence([TestNodes.Node(1), TestNodes.Node(2)]);
+
+        Assert.Equal(key, new NodeSequence([TestNodes.Node(1), TestNodes.Node(2)]));
+        Assert.NotEqual(key, new NodeSequence([TestNodes.Node(3), TestNodes.Node(2)]));
     }
 }

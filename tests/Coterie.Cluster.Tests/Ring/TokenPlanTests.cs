@@ -106,6 +106,39 @@ public sealed class TokenPlanTests
         Assert.Equal([nodes[0].Tokens, nodes[2].Tokens, nodes[3].Tokens, nodes[1].Tokens], after.Values);
     }
 
+    [Theory]
+    [InlineData("dc2", "r1")]
+    [InlineData("dc1", "r2")]
+    public void A_node_in_another_data_centre_or_rack_does_not_take_the_tokens_of_a_leaving_one(string datacenter, string rack)
+    {
+        NodeInfo[] nodes = [TestNodes.Node(1, tokens: 0), TestNodes.Node(2, tokens: long.MaxValue), TestNodes.Node(3, datacenter, rack)];
+
+        var after = TokenPlan.After(nodes, new HashSet<NodeId> { nodes[1].Id });
+
+        Assert.Equal(Limits.TokensPerNode, after[nodes[2].Id].Length);
+    }
+
+    [Fact]
+    public void Nothing_changes_if_a_node_leaves_that_has_no_tokens()
+    {
+        NodeInfo[] nodes = [TestNodes.Node(1, tokens: [1, 2, 3]), TestNodes.Node(2, tokens: 7)];
+
+        var after = TokenPlan.After([.. nodes, TestNodes.Node(3)], new HashSet<NodeId> { TestNodes.Id(3) });
+
+        Assert.Equal(nodes.Select(node => node.Tokens), after.Values);
+    }
+
+    /// <summary>With one token each, the two nodes of the first rack cannot have equal shares under both strategies.</summary>
+    [Fact]
+    public void The_search_ends_on_a_ring_that_cannot_be_balanced()
+    {
+        NodeInfo[] nodes = [.. Enumerable.Range(1, 4).Select(i => TestNodes.Node(i, "dc1", i == 3 ? "r2" : "r1", (i - 2L) << 61))];
+
+        var after = TokenPlan.After(nodes, new HashSet<NodeId> { nodes[3].Id });
+
+        Assert.Equal(3, after.Values.Select(own => Assert.Single(own)).Distinct().Count());
+    }
+
     [Fact]
     public void The_order_in_which_nodes_are_named_does_not_matter()
     {
