@@ -102,8 +102,8 @@ public sealed class RaftMembershipRulesTests
     [Fact]
     public void Balancing_begins_with_the_most_loaded_node()
     {
-        var first = Moves(Cluster(Nodes(4), new SimpleStrategy(1), [.. Times(15, "1"), .. Times(30, "2"), .. Times(15, "3")]))[0];
-        Assert.Equal((Id(2), Id(4)), (first.From, first.To));
+        var first = Moves(Cluster(Nodes(6), Three, [.. Times(30, "135"), .. Times(30, "234")]))[0];
+        Assert.Equal((Id(3), Id(6)), (first.From, first.To));
     }
 
     [Fact]
