@@ -1,6 +1,7 @@
 using Coterie.Cluster.Ring;
 using Coterie.Cluster.Ring.Moves;
 using Coterie.Model.Ids;
+using Coterie.Model.Metadata;
 using static Coterie.Cluster.Tests.Ring.TestNodes;
 
 namespace Coterie.Cluster.Tests.Ring;
@@ -10,6 +11,10 @@ public sealed class RingDraftTests
 {
     private const long Quarter = 1L << 62;
     private const long Sixteenth = 1L << 60;
+
+    /// <summary>Two racks of two nodes, which are neighbours on the ring.</summary>
+    private static readonly NodeInfo[] Uneven =
+        [Node(1, tokens: -Quarter), Node(2, tokens: 0), Node(3, "dc1", "r2", Sixteenth), Node(4, "dc1", "r2", Quarter)];
 
     [Fact]
     public void A_single_token_owns_the_whole_ring() => Assert.Equal(1, new RingDraft([Node(1, tokens: 7)]).Owned(0));
@@ -27,14 +32,28 @@ public sealed class RingDraftTests
         Assert.Equal((0.0, 0.0), (ring.Imbalance(), ring.Distance(2)));
     }
 
-    [Fact]
-    public void Shares_agree_with_the_placement_when_there_are_fewer_racks_than_replicas()
+    [Theory]
+    [InlineData(2)]
+    [InlineData(3)]
+    public void Shares_on_two_racks_agree_with_the_placement(int factor)
     {
-        var nodes = TokenAllocation.Even([Node(1), Node(2), Node(3, rack: "r2"), Node(4, rack: "r2")]);
-        var rule = new RingDraft(nodes).Slides(onlyNew: false).SelectMany(static slide => slide).Select(static one => one.Rule)
-            .First(static rule => rule is { HasRacks: true, Factor: 3 });
-        var owned = ReplicaMap.Create(nodes, TestStrategies.Topology(("dc1", 3)), "dc1").Ownership();
-        Assert.All(nodes, (node, index) => Assert.Equal(owned[node.Id], rule.Shares[index], 9));
+        var rule = RackRule(new RingDraft(Uneven), factor);
+        var owned = ReplicaMap.Create(Uneven, TestStrategies.Topology(("dc1", factor)), "dc1").Ownership();
+        Assert.All(Uneven, (node, index) => Assert.Equal(owned[node.Id], rule.Shares[index], 9));
+    }
+
+    [Fact]
+    public void Nodes_of_equal_racks_have_the_same_fair_share() =>
+        Assert.All(RackRule(new RingDraft(Uneven), 3).Fair, static fair => Assert.Equal(0.75, fair, 9));
+
+    [Fact]
+    public void Shifting_tokens_keeps_the_shares_up_to_date()
+    {
+        var ring = new RingDraft(Uneven);
+        Assert.True(ring.Slide(ring.Slides(onlyNew: false), 0, 0, 1) > 0);
+        var tracked = ring.Unevenness();
+        ring.Measure();
+        Assert.Equal(ring.Unevenness(), tracked, 9);
     }
 
     [Fact]
@@ -75,6 +94,9 @@ public sealed class RingDraftTests
         ring.Slide(ring.Slides(onlyNew: true), 0, 0, 1);
         Assert.NotEqual(Token.Minimum, Assert.Single(ring.TokensOf(1)));
     }
+
+    private static RingDraft.Rule RackRule(RingDraft ring, int factor) => ring.Slides(onlyNew: false)
+        .SelectMany(static slide => slide).Select(static one => one.Rule).First(rule => rule.HasRacks && rule.Factor == factor);
 
     private static RingDraft WithNewNode(long old, long added)
     {
