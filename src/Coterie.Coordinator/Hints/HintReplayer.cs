@@ -195,8 +195,11 @@ public sealed class HintReplayer : BackgroundLoop
         var placed = _cluster.Maps.Metadata.Epoch;
         var (hints, mutations, routes) = Examine(target, chunk);
         var overlap = _cluster.Distances.Overlap(_cluster.Self, target);
-        var (areTaken, bytesToSources) = await SendToSourcesAsync(mutations, routes, placed, progress.Core.Window * overlap);
-        if (!areTaken || !await TryForwardAsync(mutations, routes))
+        var (taken, bytesToSources) = await SendToSourcesAsync(mutations, routes, placed, progress.Core.Window * overlap);
+
+        // Go on with the hints before the first failure. Under overload, a whole chunk might never succeed.
+        hints = hints[..await ForwardAsync(mutations, routes[..taken])];
+        if (hints.Length == 0)
         {
             return (ChunkEnd.Troubled, bytesToSources);
         }
@@ -219,20 +222,21 @@ public sealed class HintReplayer : BackgroundLoop
 
     /// <summary>Sends each hint for a joining replica to its <see cref="HintRoute.Sources"/> in turn, until one takes it.</summary>
     /// <param name="window">The most hints in flight.</param>
-    private async Task<(bool AreTaken, long SentBytes)> SendToSourcesAsync(
+    /// <returns>The number of hints before the first that no source took, and the bytes sent.</returns>
+    private async Task<(int Taken, long SentBytes)> SendToSourcesAsync(
         ReadOnlyMemory<byte>[] mutations, HintRoute?[] routes, Epoch placed, int window)
     {
         long sentBytes = 0;
         foreach (var some in Enumerable.Range(0, routes.Length).Where(hint => routes[hint] is { Sources.IsEmpty: false }).Chunk(window))
         {
             sentBytes += some.Sum(hint => (long)mutations[hint].Length);
-            if (!Array.TrueForAll(await Task.WhenAll(some.Select(TrySendAsync)), static isTaken => isTaken))
+            if (Array.IndexOf(await Task.WhenAll(some.Select(TrySendAsync)), false) is >= 0 and var failed)
             {
-                return (false, sentBytes);
+                return (some[failed], sentBytes);
             }
         }
 
-        return (true, sentBytes);
+        return (routes.Length, sentBytes);
 
         async Task<bool> TrySendAsync(int hint)
         {
@@ -250,20 +254,21 @@ public sealed class HintReplayer : BackgroundLoop
     }
 
     /// <summary>Copies hints for moved or moving rows to the new replicas before deletion: at ANY, a hint may be the only copy.</summary>
-    private async Task<bool> TryForwardAsync(ReadOnlyMemory<byte>[] mutations, HintRoute?[] routes)
+    /// <returns>The number of hints before the first that could not be copied.</returns>
+    private async Task<int> ForwardAsync(ReadOnlyMemory<byte>[] mutations, HintRoute?[] routes)
     {
-        for (var i = 0; i < mutations.Length; i++)
+        for (var i = 0; i < routes.Length; i++)
         {
             foreach (var replica in routes[i]?.Copies ?? [])
             {
                 if (!await AwaitedHint.StoreAsync(_hints, replica, mutations[i]))
                 {
-                    return false;
+                    return i;
                 }
             }
         }
 
-        return true;
+        return routes.Length;
     }
 
     /// <summary>Decodes a chunk. Marks hints to be dropped if they are damaged or too old, their table is gone, or the row moved.</summary>

@@ -55,6 +55,31 @@ public sealed class HandoffTests
         }
     }
 
+    /// <summary>If a chunk were passed on only as a whole, a store that often refuses would get the same copies for ever.</summary>
+    [Fact]
+    public async Task Hints_that_were_passed_on_are_deleted_although_later_ones_cannot_be()
+    {
+        var cluster = new TestCluster(hints: Ages with { BytesPerTargetMax = 2_000 });
+        cluster.Troubles[1] = Trouble.Dead;
+        var mutation = TestCluster.Mutation("a", (RowKey(1), Value(10, "x")));
+        Assert.True(await AwaitedHint.StoreAsync(cluster.Hints, TestReplicas.Node(1), mutation));
+        var stored = 0;
+        while (await AwaitedHint.StoreAsync(cluster.Hints, TestReplicas.Node(2), mutation))
+        {
+            stored++;
+        }
+
+        cluster.Leave(2);
+        await using var replayer = cluster.CreateReplayer();
+        replayer.Start(cluster.Time, static error => Assert.Fail(error.ToString()));
+
+        // Node 1 has room for all but one.
+        await UntilAsync(cluster, () => CountFor(2) == 1);
+        Assert.Equal(stored, CountFor(1));
+
+        long CountFor(int node) => cluster.Hints.Waiting().FirstOrDefault(one => one.Target == TestReplicas.Node(node)).Count;
+    }
+
     /// <summary>The replica must be able to refuse it if the row has begun to move since.</summary>
     [Fact]
     public async Task A_hint_is_sent_with_the_epoch_by_which_it_was_routed()
