@@ -324,6 +324,12 @@ public sealed class SimulatedCluster
 
         _nodes.Add(gone);
         gone.HealMachine();
+        if (gone is { HasStopped: true, Machine.Process: not null })
+        {
+            // The node had stopped itself, so a supervisor restarts it.
+            gone.Crash(silent: false);
+        }
+
         if (gone.Machine.Process is { } hung)
         {
             hung.Resume();
