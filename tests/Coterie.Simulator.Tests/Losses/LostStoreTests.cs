@@ -32,7 +32,7 @@ public sealed class LostStoreTests
     [Fact]
     public void An_incomplete_node_that_answers_reads_is_found_under_constant_load() =>
         (RegisterRuns.LostStores with { Cluster = RegisterRuns.LostStores.Cluster with { Engine = static engine => new ForgetfulEngine(engine, "losses/") } })
-            .MustBeFound(RegisterRuns.LostStores, 20, "which had taken effect before");
+            .MustBeFound(RegisterRuns.LostStores, 80, "which had taken effect before");
 
     [Fact]
     public void An_incomplete_node_that_counts_one_exchange_for_all_is_found() =>
