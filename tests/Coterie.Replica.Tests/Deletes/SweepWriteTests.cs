@@ -39,7 +39,10 @@ public sealed class SweepWriteTests : SweepFixture
     public async Task A_removal_of_the_same_keys_in_another_area_does_not_affect_the_rows()
     {
         await PutAsync("a", (RowKey(1), Tombstone(5, Old)), (RowKey(1), Live));
-        await SettleAsync(static batch => batch.DeleteRange(StorageArea.Hints, KeyOf(1), KeyOf(2)), [new(KeyOf(1), Live)]);
+
+        // Only a write that is not yet visible makes the sweep look at the rest of its batch.
+        await SettleAsync(
+            static batch => batch.DeleteRange(StorageArea.Hints, KeyOf(1), KeyOf(2)), [new(KeyOf(1), Live)], isVisible: false);
         Assert.Equal(Live, Row("a", RowKey(1)));
     }
 
