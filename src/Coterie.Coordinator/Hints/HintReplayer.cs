@@ -193,7 +193,7 @@ public sealed class HintReplayer : BackgroundLoop
         }
 
         var placed = _cluster.Maps.Metadata.Epoch;
-        var (hints, mutations, routes) = Examine(target, chunk);
+        var (hints, mutations, routes) = Examine(target, chunk, progress.Passed);
         var overlap = _cluster.Distances.Overlap(_cluster.Self, target);
         var (taken, bytesToSources) = await SendToSourcesAsync(mutations, routes, placed, progress.Core.Window * overlap);
 
@@ -204,6 +204,7 @@ public sealed class HintReplayer : BackgroundLoop
             return (ChunkEnd.Troubled, bytesToSources);
         }
 
+        progress.Passed = progress.Passed.With(new(placed, progress.From, hints[^1].Sequence + 1));
         progress.Core.Begin(hints, overlap);
         var operation = new ReplayOperation(_cluster.Messenger, target, placed, progress.Core, mutations, _hints.Counters, ReplyTimeout);
         await operation.RunAsync();
@@ -272,7 +273,9 @@ public sealed class HintReplayer : BackgroundLoop
     }
 
     /// <summary>Decodes a chunk. Marks hints to be dropped if they are damaged or too old, their table is gone, or the row moved.</summary>
-    private (ReplayHint[] Hints, ReadOnlyMemory<byte>[] Mutations, HintRoute?[] Routes) Examine(NodeId target, HintChunk chunk)
+    /// <param name="passed">The hints that need no route.</param>
+    private (ReplayHint[] Hints, ReadOnlyMemory<byte>[] Mutations, HintRoute?[] Routes) Examine(
+        NodeId target, HintChunk chunk, PassedHints passed)
     {
         var hints = new ReplayHint[chunk.Hints.Count];
         var mutations = new ReadOnlyMemory<byte>[hints.Length];
@@ -300,7 +303,9 @@ public sealed class HintReplayer : BackgroundLoop
             }
 
             hints[i] = new ReplayHint(stored.Sequence, HintKey.HintBytes + stored.Record.Length, formed, drop);
-            routes[i] = route;
+
+            // The epoch is read after the route, so that a route of a newer epoch is never left out.
+            routes[i] = passed.Contains(_cluster.Maps.Metadata.Epoch, stored.Sequence) ? null : route;
         }
 
         return (hints, mutations, routes);
@@ -401,6 +406,8 @@ public sealed class HintReplayer : BackgroundLoop
 
         /// <summary>Where the next pass begins; null unless a hint was deferred in this one.</summary>
         public ulong? KeptFrom { get; set; }
+
+        public PassedHints Passed { get; set; }
 
         /// <summary>The outcome of the last chunk.</summary>
         public ChunkEnd End { get; set; }

@@ -80,6 +80,36 @@ public sealed class HandoffTests
         long CountFor(int node) => cluster.Hints.Waiting().FirstOrDefault(one => one.Target == TestReplicas.Node(node)).Count;
     }
 
+    /// <summary>Copies load the store, so repeating them could keep it from ever accepting the deletion.</summary>
+    [Fact]
+    public async Task A_hint_whose_deletion_fails_is_passed_on_only_once()
+    {
+        var cluster = await WithUndeletableHintAsync();
+        cluster.Leave(2);
+        await using var replayer = cluster.CreateReplayer();
+        replayer.Start(cluster.Time, static error => Assert.Fail(error.ToString()));
+        await UntilAsync(cluster, () => DeletionsOf(cluster) >= 20);
+        cluster.Troubles[0] = Trouble.None;
+        await UntilAsync(cluster, () => cluster.Hints.Waiting().Count == 0);
+
+        Assert.Equal(1 + 2, cluster.HintCounters.Stored.Value);
+        Assert.NotNull(cluster.Look(1, "a"));
+    }
+
+    [Fact]
+    public async Task A_hint_that_needed_no_copies_is_passed_on_after_its_replica_has_left()
+    {
+        var cluster = await WithUndeletableHintAsync();
+        await using var replayer = cluster.CreateReplayer();
+        replayer.Start(cluster.Time, static error => Assert.Fail(error.ToString()));
+        await UntilAsync(cluster, () => DeletionsOf(cluster) > 0);
+        Assert.Null(cluster.Look(1, "a"));
+
+        cluster.Leave(2);
+
+        await UntilAsync(cluster, () => cluster.HintCounters.Stored.Value >= 1 + 2);
+    }
+
     /// <summary>The replica must be able to refuse it if the row has begun to move since.</summary>
     [Fact]
     public async Task A_hint_is_sent_with_the_epoch_by_which_it_was_routed()
@@ -231,6 +261,24 @@ public sealed class HandoffTests
             Assert.False(maxWait.IsCancellationRequested, "not within 30 s");
             cluster.Time.Advance(TimeSpan.FromMilliseconds(100));
             await Task.Yield();
+        }
+    }
+
+    /// <summary>Returns a cluster with one hint for node 2, whose store refuses to delete hints.</summary>
+    private static async Task<TestCluster> WithUndeletableHintAsync()
+    {
+        var cluster = new TestCluster(hints: Ages) { TroubledVerb = Verb.HintForget };
+        (cluster.Troubles[0], cluster.Troubles[2]) = (Trouble.Overloaded, Trouble.None);
+        var mutation = TestCluster.Mutation("a", (RowKey(1), Value(10, "x")));
+        Assert.True(await AwaitedHint.StoreAsync(cluster.Hints, TestReplicas.Node(2), mutation));
+        return cluster;
+    }
+
+    private static int DeletionsOf(TestCluster cluster)
+    {
+        lock (cluster.Sent)
+        {
+            return cluster.Sent.Count(static sent => sent.Verb == Verb.HintForget);
         }
     }
 
