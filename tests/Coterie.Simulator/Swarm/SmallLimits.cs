@@ -21,6 +21,9 @@ internal static class SmallLimits
     /// <summary>The most items that a workload's request reads at once, as a page of an index does. They must fit in the window.</summary>
     private const int ItemsOfRequest = 16;
 
+    /// <summary>The rows that let a far move end within a run's limit. Each half of a summary takes about four round trips.</summary>
+    private const int FarSummaryRows = 64;
+
     private static readonly Feature[] WithItems = [Feature.PaxosItems, Feature.RegionalItems, Feature.EventualItems];
 
     private static readonly Feature[] WithFeeds =
@@ -36,7 +39,7 @@ internal static class SmallLimits
     ];
 
     /// <summary>The number of rows, entries or requests that the limit allows. It does not depend on the plan's other limits.</summary>
-    public static int SizeOf(Limit limit, ulong seed, IEnumerable<Feature> features)
+    public static int SizeOf(Limit limit, ulong seed, IEnumerable<Feature> features, bool isFarApart)
     {
         var random = new SeededRandom(seed, $"limit {limit}");
         var size = random.Chance(0.4) ? 1 : random.Next(2, 17);
@@ -45,6 +48,7 @@ internal static class SmallLimits
             Limit.ReadPage when features.Except(WithoutConditions).Any() => size + ConditionRows,
             Limit.CoordinatorWindow when features.Intersect(WithFeeds).Any() => size + SequencerRequests,
             Limit.CoordinatorWindow when features.Intersect(WithItems).Any() => size + ItemsOfRequest,
+            Limit.RepairSummary when isFarApart => size + FarSummaryRows,
             _ => size,
         };
     }

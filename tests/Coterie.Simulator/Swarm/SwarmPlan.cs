@@ -56,7 +56,7 @@ public sealed class SwarmPlan
 
     /// <summary>The limits that are shrunk, each with its size.</summary>
     public IEnumerable<(Limit Limit, int Size)> Limits =>
-        _traits.OfType<Limit>().Select(limit => (limit, SmallLimits.SizeOf(limit, _seed, Features)));
+        _traits.OfType<Limit>().Select(limit => (limit, SmallLimits.SizeOf(limit, _seed, Features, Has(Layout.FarApart))));
 
     /// <summary>The events, such as rollbacks, that may occur before the workloads start. Most plans have none.</summary>
     public IReadOnlyList<PastEvent> Past => [.. _traits.OfType<PastEvent>()];
