@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using System.Text.Json.Serialization.Metadata;
 using Coterie.AspNetCore;
 using Coterie.Clients;
 using Coterie.Clients.Events;
@@ -10,6 +11,7 @@ using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
 using OpenTelemetry.Metrics;
 using OpenTelemetry.Trace;
 
@@ -93,9 +95,42 @@ public static class CoterieServiceCollectionExtensions
         return services.AddSingleton<IHostedService>(provider => new FeedService<T, THandler>(processor(provider), provider));
     }
 
+    /// <summary>Adds a shared <see cref="EventStore{T}"/>, also as <see cref="IEventStore{T}"/>. It does not create the table.</summary>
+    /// <typeparam name="T">The base type of the events.</typeparam>
+    /// <param name="services">The services.</param>
+    /// <param name="json">Converts the events, such as a property of a <c>JsonSerializerContext</c>.</param>
+    /// <param name="table">The table's name, unless the options change it. Give each kind of event its own.</param>
+    /// <param name="upgrade">See <see cref="EventStore{T}.Upgrade"/>.</param>
+    /// <param name="client">The name of the client to use; null for the first that was added.</param>
+    /// <returns>The store's options, for <c>Configure</c> or <c>BindConfiguration</c>.</returns>
+    public static OptionsBuilder<EventStoreOptions> AddCoterieEventStore<T>(
+        this IServiceCollection services, JsonTypeInfo<T> json, string table, EventUpgrade? upgrade = null, string? client = null)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(table);
+        if (services.Any(static service => !service.IsKeyedService && service.ServiceType == typeof(EventStore<T>)))
+        {
+            throw new InvalidOperationException($"An event store for {typeof(T)} has already been added");
+        }
+
+        var name = typeof(T).FullName;
+        services.AddSingleton(provider =>
+        {
+            var options = provider.GetRequiredService<IOptionsMonitor<EventStoreOptions>>().Get(name);
+            var requests = new RequestOptions { Consistency = options.Consistency, Timeout = options.Timeout, PageSize = options.PageSize };
+            return new EventStore<T>(provider.GetRequiredKeyedService<CoterieClient>(client), json, options.Table, requests)
+            {
+                Shards = options.Shards,
+                FormerNames = options.FormerNames,
+                Upgrade = upgrade,
+            };
+        });
+        services.AddSingleton<IEventStore<T>>(static provider => provider.GetRequiredService<EventStore<T>>());
+        return services.AddOptions<EventStoreOptions>(name).Configure(options => options.Table = table);
+    }
+
     /// <summary>
     /// Runs a subscription as a hosted service, and creates its tables. It is added as a service too, also keyed by its name. A health
-    /// check called <c>coterie:subscription:NAME</c> is degraded while it has parked streams.
+    /// check called <c>coterie:subscription:NAME</c> is degraded while it has parked streams or too much lag.
     /// </summary>
     /// <typeparam name="T">The base type of the events.</typeparam>
     /// <typeparam name="THandler">The handler. It is added as a scoped service.</typeparam>
@@ -113,7 +148,7 @@ public static class CoterieServiceCollectionExtensions
         services.TryAddScoped<THandler>();
         var subscription = services.AddShared(provider => create(provider.GetRequiredService<EventStore<T>>(), name), name);
         services.AddHealthChecks().Add(new HealthCheckRegistration(
-            $"coterie:subscription:{name}", provider => new ParkedStreamsCheck<T>(subscription(provider)), null, ["coterie"]));
+            $"coterie:subscription:{name}", provider => new SubscriptionCheck<T>(subscription(provider)), null, ["coterie"]));
         return services.AddSingleton<IHostedService>(provider => new SubscriptionService<T, THandler>(subscription(provider), provider));
     }
 

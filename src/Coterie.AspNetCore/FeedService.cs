@@ -16,7 +16,7 @@ internal sealed class FeedService<[DynamicallyAccessedMembers(TypeShape.Members)
         var handling = new FeedHandling<T>(
             (records, stop) => services.InScopeAsync<THandler>(handler => handler.HandleBatchAsync(records, stop)),
             typeof(THandler).IsAssignableTo(typeof(IFeedHandler<T>)) ? 1 : processor.BatchSize,
-            typeof(THandler).IsAssignableTo(typeof(IFeedProjection<T>)) ? RebuildAsync : processor.Rebuild,
+            processor.RebuilderOf(typeof(THandler).IsAssignableTo(typeof(IFeedProjection<T>)) ? RebuildAsync : processor.Rebuild),
             processor.OnFailure ?? FeedFailurePolicy.Retry);
         await processor.RunWithAsync(handling, stoppingToken);
     }

@@ -10,8 +10,12 @@ internal sealed class SubscriptionService<T, THandler>(EventSubscription<T> subs
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         await HostedWork.CreateTablesAsync(subscription.Db, subscription.CreateTablesAsync, stoppingToken);
-        await subscription.RunWithAsync(
-            (stored, stop) => services.InScopeAsync<THandler>(handler => handler.HandleAsync(stored, stop)), ResetAsync, stoppingToken);
+        var handlers = new EventHandlers<T>(
+            subscription,
+            (stored, stop) => services.InScopeAsync<THandler>(handler => handler.HandleAsync(stored, stop)),
+            subscription.OnMarker ?? ((marker, stop) => services.InScopeAsync<THandler>(handler => handler.HandleMarkerAsync(marker, stop))),
+            ResetAsync);
+        await subscription.RunWithAsync(handlers, stoppingToken);
     }
 
     private async Task ResetAsync(CancellationToken stop)

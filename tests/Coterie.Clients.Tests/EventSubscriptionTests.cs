@@ -72,8 +72,9 @@ public abstract class EventSubscriptionTests(Database database, bool isLeaderBas
         var store = new EventStore<AccountEvent>(db, AccountJson.Default.AccountEvent);
         var subscription = new EventSubscription<AccountEvent>(store, "s") { MaxAttempts = 1 };
         await subscription.CreateTablesAsync();
+        await subscription.Tables.TryBeginRebuildAsync(0, new RebuildRecord(default, 0, [0], null, true, null), _stop.Token);
         var delivery = new StreamDelivery<AccountEvent>(
-            subscription, HandleAndLoseAnswerAsync, await subscription.Tables.RestartAsync(_stop.Token), shards: 1);
+            subscription, new(subscription, HandleAndLoseAnswerAsync, null, null), generation: 1, shards: 1);
         _failing[13] = 0;
         await DeliverAsync(await PayAsync("a", 13));
         Assert.Single(await subscription.ParkedAsync().ToListAsync());
@@ -102,7 +103,7 @@ public abstract class EventSubscriptionTests(Database database, bool isLeaderBas
         }
 
         async Task DeliverAsync(long version) => await delivery.DeliverAsync(
-            await Store.Table.ReadAsync("a", version, isBackwards: false, Store.Table.Serial, _stop.Token).ToListAsync(), _stop.Token);
+            await Store.Table.ReadAsync(new("a", version), Store.Table.Serial, _stop.Token).ToListAsync(), _stop.Token);
     }
 
     [Fact]

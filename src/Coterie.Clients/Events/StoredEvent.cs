@@ -7,4 +7,8 @@ namespace Coterie.Clients.Events;
 /// <param name="AppendId">The id of the append that stored it.</param>
 /// <param name="Time">When it was appended, by the writer's clock.</param>
 /// <param name="Data">The event.</param>
-public sealed record StoredEvent<T>(string Stream, long Version, Guid AppendId, DateTimeOffset Time, T Data);
+public sealed record StoredEvent<T>(string Stream, long Version, Guid AppendId, DateTimeOffset Time, T Data)
+{
+    /// <summary>The metadata of its append.</summary>
+    public EventMetadata Metadata { get; init; } = EventMetadata.Empty;
+}

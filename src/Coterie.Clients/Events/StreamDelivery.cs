@@ -1,9 +1,7 @@
-using System.Text;
+using System.Collections.Concurrent;
 using Coterie.Clients.Feeds;
 using Coterie.Clients.Nodes;
 using Coterie.Clients.Requests;
-using Coterie.Model.Feeds;
-using Coterie.Model.Keys;
 
 namespace Coterie.Clients.Events;
 
@@ -11,66 +9,96 @@ namespace Coterie.Clients.Events;
 /// Hands events to the application in the order of their streams, and parks a stream whose next event fails. It lives while an instance
 /// holds one shard, or rebuilds. One call runs at a time.
 /// </summary>
-internal sealed class StreamDelivery<T>(EventSubscription<T> subscription, EventCallback<T> handle, long generation, int shards)
+internal sealed class StreamDelivery<T>(EventSubscription<T> subscription, EventHandlers<T> handlers, long generation, int shards)
 {
+    private const int KnownPositionsMax = 10_000;
+
+    /// <summary>A long stream's position is stored after this many events, so that a crash repeats no more.</summary>
+    private const int EventsOfStep = 1_000;
+
     private readonly SubscriptionTables _tables = subscription.Tables;
     private readonly Topology _topology = subscription.Db.Runner.Topology;
 
-    /// <summary>The parked streams of each shard. Access locks the array, because several streams are handled concurrently.</summary>
-    private readonly HashSet<string>[] _parked = [.. Enumerable.Range(0, shards).Select(static _ => new HashSet<string>())];
+    /// <summary>Positions that were stored from here, to save their reads. One that is outdated only makes events repeat.</summary>
+    private readonly ConcurrentDictionary<string, StreamPosition> _known = [];
 
-    /// <summary>Handles rows of the table or the feed. They may be in any order, and may repeat.</summary>
+    public ParkedStreams Parked { get; } = new(shards, subscription.MaxParked, subscription.ResumePauses, subscription.Time);
+
+    /// <inheritdoc cref="RebuildRecord.Since"/>
+    public DateTimeOffset? Since { get; init; }
+
+    /// <summary>Handles records of the feed. They may be in any order, and may repeat.</summary>
     /// <exception cref="InvalidOperationException">An event has failed, and its shard has too many parked streams.</exception>
     public Task DeliverAsync(IEnumerable<EventRow> rows, CancellationToken stop) => Task.WhenAll(
-        rows.Where(row => row.Data is not null && !IsParked(row.Stream)).GroupBy(static row => row.Stream)
+        rows.Where(row => row is { Data: not null, Version: > 0 } && IsFollowed(row.Stream)).GroupBy(static row => row.Stream)
             .Select(same => DeliverStreamAsync(same.Key, same, stop))
             .ToList());
 
-    /// <summary>Adds the shard's stored parked streams to those that are known, and returns them all.</summary>
-    public async Task<List<string>> LoadParkedAsync(int shard, CancellationToken stop)
-    {
-        var stored = await _tables.ParkedAsync(stop).Select(static one => one.Stream).ToListAsync(stop);
-        lock (_parked)
-        {
-            _parked[shard].UnionWith(stored.Where(stream => ShardOf(stream) == shard));
-            return [.. _parked[shard].Order(StringComparer.Ordinal)];
-        }
-    }
+    /// <summary>Handles what these streams have in the table after their positions.</summary>
+    /// <exception cref="InvalidOperationException">An event has failed, and its shard has too many parked streams.</exception>
+    public Task CatchUpAsync(IEnumerable<StreamHead> streams, CancellationToken stop) => Task.WhenAll(
+        streams.Where(head => IsFollowed(head.Stream)).ToList().ConvertAll(head => CatchUpStreamAsync(head, stop)));
 
     /// <summary>Tries a parked stream's next event once. If it succeeds, the stream catches up and is no longer parked.</summary>
     public async Task ResumeAsync(string stream, CancellationToken stop)
     {
-        var position = await _tables.PositionAsync(stream, stop);
-        if (await HandleAsync(stream, position, Unhandled(stream, position, stop), attemptsMax: 1, stop) is { } handled)
+        // A stream that the filter has come to exclude is only removed from the list.
+        var position = await PositionAsync(stream, stop);
+        var handled = subscription.Includes(stream)
+            ? await HandleAsync(stream, position, Unhandled(stream, position, knownVersion: 0, stop), attemptsMax: 1, stop)
+            : long.MaxValue;
+        if (handled is not null)
         {
             // Stop skipping the stream's records before its row in the table of parked streams is deleted. If the delete fails, the stream
             // is merely resumed once more.
-            lock (_parked)
-            {
-                _parked[ShardOf(stream)].Remove(stream);
-            }
-
-            await _tables.UnparkAsync(stream, handled, generation, stop);
+            Parked.Remove(stream);
+            await _tables.UnparkAsync(stream, handled.Value, generation, stop);
         }
     }
 
+    private bool IsFollowed(string stream) => subscription.Includes(stream) && !Parked.Contains(stream);
+
     private async Task DeliverStreamAsync(string stream, IEnumerable<EventRow> received, CancellationToken stop)
     {
-        var position = await _tables.PositionAsync(stream, stop);
+        var position = await PositionAsync(stream, stop);
         var version = position.VersionIn(generation);
         var rows = received.Where(row => row.Version > version)
             .DistinctBy(static row => row.Version).OrderBy(static row => row.Version).ToList();
-        if (rows.Count > 0)
+        if (rows is [.., { Version: { } last }])
         {
             // A leaderless feed may give later events first.
-            var hasGap = rows[^1].Version != version + rows.Count;
-            var events = hasGap ? Unhandled(stream, position, stop) : rows.ToAsyncEnumerable();
+            var events = last != version + rows.Count ? Unhandled(stream, position, last, stop) : rows.ToAsyncEnumerable();
             await HandleAsync(stream, position, events, subscription.MaxAttempts, stop);
         }
     }
 
-    private IAsyncEnumerable<EventRow> Unhandled(string stream, StreamPosition position, CancellationToken stop) =>
-        subscription.Events.ReadAsync(stream, position.VersionIn(generation) + 1, isBackwards: false, subscription.Events.Serial, stop);
+    private async Task CatchUpStreamAsync(StreamHead head, CancellationToken stop)
+    {
+        var position = await PositionAsync(head.Stream, stop);
+        if (head.StreamVersion is { } last && (last == EventTable.Erased || last > position.VersionIn(generation)))
+        {
+            await HandleAsync(head.Stream, position, Unhandled(head.Stream, position, last, stop), subscription.MaxAttempts, stop);
+        }
+    }
+
+    private async Task<StreamPosition> PositionAsync(string stream, CancellationToken stop) =>
+        _known.GetValueOrDefault(stream) ?? await _tables.PositionAsync(stream, stop);
+
+    private async Task<StreamPosition> AdvanceAsync(string stream, StreamPosition seen, long version)
+    {
+        if (!_known.TryRemove(stream, out _) && _known.Count >= KnownPositionsMax)
+        {
+            _known.Clear();
+        }
+
+        return _known[stream] = await _tables.AdvanceAsync(stream, seen, generation, version);
+    }
+
+    private IAsyncEnumerable<EventRow> Unhandled(string stream, StreamPosition position, long knownVersion, CancellationToken stop)
+    {
+        var slice = new StreamSlice(stream, position.VersionIn(generation) + 1) { KnownVersion = knownVersion };
+        return subscription.Events.ReadAsync(slice, subscription.Events.Serial, stop);
+    }
 
     /// <summary>Handles consecutive events until one fails, and stores the position.</summary>
     /// <returns>The last handled version; null if the stream is parked.</returns>
@@ -82,13 +110,14 @@ internal sealed class StreamDelivery<T>(EventSubscription<T> subscription, Event
         {
             await foreach (var row in events)
             {
-                failure = await TryHandleAsync(row, attemptsMax, stop);
+                failure = row.Time < Since ? null : await HandleOrSkipAsync(row, attemptsMax, stop);
                 if (failure is not null)
                 {
                     break;
                 }
 
                 version = row.Version!.Value;
+                position = version % EventsOfStep == 0 ? await AdvanceAsync(stream, position, version) : position;
             }
         }
         catch (InvalidDataException missing)
@@ -97,7 +126,7 @@ internal sealed class StreamDelivery<T>(EventSubscription<T> subscription, Event
         }
         finally
         {
-            await _tables.AdvanceAsync(stream, position, generation, version);
+            await AdvanceAsync(stream, position, version);
         }
 
         if (failure is not null)
@@ -108,15 +137,29 @@ internal sealed class StreamDelivery<T>(EventSubscription<T> subscription, Event
         return failure is null ? version : null;
     }
 
+    /// <returns>The last attempt's error; null if the event was handled or skipped.</returns>
+    private async Task<Exception?> HandleOrSkipAsync(EventRow row, int attemptsMax, CancellationToken stop)
+    {
+        var failure = await TryAsync(() => handlers.HandleAsync(row, stop), attemptsMax, stop);
+        if (failure is null || !await subscription.Skips.ContainsAsync(row, stop))
+        {
+            return failure;
+        }
+
+        var skipped = new StreamMarker(row.Stream, row.Version!.Value, MarkerKind.Skipped);
+        _topology.Log.EventSkipped(failure, subscription.Name, skipped.Version, skipped.Stream);
+        return await TryAsync(() => handlers.HandleAsync(skipped, stop), attemptsMax, stop);
+    }
+
     /// <returns>The last attempt's error; null after a success. An outage is thrown, since it is not the event's fault.</returns>
-    private async Task<Exception?> TryHandleAsync(EventRow row, int attemptsMax, CancellationToken stop)
+    private async Task<Exception?> TryAsync(Func<Task> handle, int attemptsMax, CancellationToken stop)
     {
         for (var attempt = 1; ; attempt++)
         {
             stop.ThrowIfCancellationRequested();
             try
             {
-                await handle(subscription.Store.Map(row), stop);
+                await handle();
                 return null;
             }
             catch (Exception e) when (!e.IsOutage())
@@ -128,36 +171,20 @@ internal sealed class StreamDelivery<T>(EventSubscription<T> subscription, Event
                 }
             }
 
-            await Task.Delay(subscription.RetryDelay, _topology.Environment.Time, stop);
+            await Task.Delay(subscription.RetryDelay, subscription.Time, stop);
         }
     }
 
     private async Task ParkAsync(ParkedStream parked, Exception failure, CancellationToken stop)
     {
-        lock (_parked)
+        if (!Parked.TryAddFailure(parked.Stream))
         {
-            var others = _parked[ShardOf(parked.Stream)];
-            if (others.Count >= subscription.MaxParked && !others.Contains(parked.Stream))
-            {
-                throw new InvalidOperationException(
-                    $"The stream {parked.Stream} cannot be parked, because its shard has {others.Count} parked streams", failure);
-            }
-
-            others.Add(parked.Stream);
+            throw new InvalidOperationException(
+                $"The stream {parked.Stream} cannot be parked, because its shard has {subscription.MaxParked} parked streams", failure);
         }
 
         // Retry until the parked stream is stored. Its records are skipped from now on, so no checkpoint may pass them before that.
         await subscription.Db.RetryAsync(() => _tables.ParkAsync(parked, generation, stop), stop);
         _topology.Log.StreamParked(failure, subscription.Name, parked.Stream, parked.Version);
     }
-
-    private bool IsParked(string stream)
-    {
-        lock (_parked)
-        {
-            return _parked[ShardOf(stream)].Contains(stream);
-        }
-    }
-
-    private int ShardOf(string stream) => Feed.ShardOf(Partitioner.TokenOf(Encoding.UTF8.GetBytes(stream)), shards);
 }

@@ -1,3 +1,5 @@
+using System.Text.Json;
+
 namespace Coterie.Clients.Events;
 
 /// <summary>The last handled version of a stream. A position from before a rebuild has a lower generation, and counts as 0.</summary>
@@ -7,13 +9,16 @@ internal sealed record StreamPosition(long? Generation, long? Version)
 }
 
 /// <summary>
-/// The statements on a subscription's two tables. One holds the position of each stream. The other holds the parked streams and the
-/// generation, which counts the rebuilds.
+/// The statements on a subscription's two tables. One holds the position of each stream. The other holds the parked streams, the
+/// generation, which counts the rebuilds, and the record of the last rebuild.
 /// </summary>
 /// <remarks>Every write is conditional, so no clock matters, and an instance that has lost its lease cannot lower a position.</remarks>
 internal sealed class SubscriptionTables(CoterieClient db, string prefix, string name)
 {
     private const int ErrorLengthMax = 2_000;
+
+    /// <summary>The key of the rebuild's record. No stream has this name, so the record fits the table of version 0.12.0.</summary>
+    private const string RecordRow = "";
 
     private static readonly RequestOptions Serial = new() { Consistency = Consistency.Serial };
     private static readonly RequestOptions Quorum = new() { Consistency = Consistency.Quorum };
@@ -37,20 +42,39 @@ internal sealed class SubscriptionTables(CoterieClient db, string prefix, string
     public async Task<long> GenerationAsync(CancellationToken cancellationToken) => await db.QueryFirstOrDefaultAsync<long?>(
         $"SELECT DISTINCT generation FROM {_parked} WHERE subscription = {name}", Serial, cancellationToken) ?? 0;
 
-    /// <summary>Begins a rebuild: voids all positions, and clears the parked streams. Returns the new generation.</summary>
-    public async Task<long> RestartAsync(CancellationToken cancellationToken)
+    public async Task<RebuildState> RebuildStateAsync(CancellationToken cancellationToken)
     {
-        while (true)
-        {
-            var last = await GenerationAsync(cancellationToken);
-            var batch = CqlStatement.UnloggedBatch(
-                $"UPDATE {_parked} SET generation = {last + 1} WHERE subscription = {name} IF generation = {(last == 0 ? null : last)}",
-                $"DELETE FROM {_parked} WHERE subscription = {name} AND stream > ''");
-            if ((await db.ExecuteAsync(batch, Quorum, cancellationToken)).Applied)
-            {
-                return last + 1;
-            }
-        }
+        // The record is the first row. Without it, the generation still comes with a parked stream, or alone.
+        var (generation, stream, recorded, json) = await db.QueryFirstOrDefaultAsync<(long?, string?, long?, string?)>(
+            $"SELECT generation, stream, version, error FROM {_parked} WHERE subscription = {name} LIMIT 1", Serial, cancellationToken);
+        return stream == RecordRow && json is not null
+            ? new RebuildState(generation ?? 0, recorded, JsonSerializer.Deserialize(json, StoredJson.Default.RebuildRecord))
+            : new RebuildState(generation ?? 0, null, null);
+    }
+
+    /// <summary>Begins the generation after <paramref name="last"/>, which voids all positions, and clears the parked streams.</summary>
+    public async Task<bool> TryBeginRebuildAsync(long last, RebuildRecord record, CancellationToken cancellationToken)
+    {
+        var batch = CqlStatement.UnloggedBatch(
+            $"""
+            UPDATE {_parked} SET generation = {last + 1}, version = {last + 1}, error = {JsonOf(record)} {Of(RecordRow)}
+            IF generation = {(last == 0 ? null : last)}
+            """,
+            $"DELETE FROM {_parked} WHERE subscription = {name} AND stream > ''");
+        return (await db.ExecuteAsync(batch, Quorum, cancellationToken)).Applied;
+    }
+
+    /// <returns>False if another rebuild has been requested or begun.</returns>
+    public async Task<bool> TrySaveRebuildAsync(long generation, RebuildRecord record) => (await db.ExecuteAsync(
+        $"UPDATE {_parked} SET error = {JsonOf(record)} {Of(RecordRow)} IF generation = {generation} AND version = {generation}",
+        Quorum)).Applied;
+
+    /// <summary>Makes sure that the current rebuild is not continued.</summary>
+    public async Task RequestRebuildAsync(CancellationToken cancellationToken)
+    {
+        var generation = await GenerationAsync(cancellationToken);
+        await db.ExecuteAsync(
+            $"UPDATE {_parked} SET version = {-generation} {Of(RecordRow)} IF version = {generation}", Quorum, cancellationToken);
     }
 
     public async Task<StreamPosition> PositionAsync(string stream, CancellationToken cancellationToken) =>
@@ -59,7 +83,8 @@ internal sealed class SubscriptionTables(CoterieClient db, string prefix, string
 
     /// <summary>Raises a position, unless it is as high already.</summary>
     /// <param name="seen">The position as it was read.</param>
-    public async Task AdvanceAsync(string stream, StreamPosition seen, long generation, long version)
+    /// <returns>The stored position.</returns>
+    public async Task<StreamPosition> AdvanceAsync(string stream, StreamPosition seen, long generation, long version)
     {
         while ((seen.Generation ?? 0, seen.Version ?? 0).CompareTo((generation, version)) < 0)
         {
@@ -70,10 +95,15 @@ internal sealed class SubscriptionTables(CoterieClient db, string prefix, string
             var result = await db.ExecuteIfAsync<StreamPosition>(update, Quorum);
             seen = result.Applied ? new(generation, version) : result.Current ?? new(null, null);
         }
+
+        return seen;
     }
 
     public IAsyncEnumerable<ParkedStream> ParkedAsync(CancellationToken cancellationToken) =>
         db.QueryAsync<ParkedStream>($"SELECT * FROM {_parked} WHERE subscription = {name} AND stream > ''", Quorum, cancellationToken);
+
+    public Task<ParkedStream?> FindParkedAsync(string stream, CancellationToken cancellationToken) =>
+        db.QueryFirstOrDefaultAsync<ParkedStream>($"SELECT * FROM {_parked} {Of(stream)}", Quorum, cancellationToken);
 
     public Task ParkAsync(ParkedStream parked, long generation, CancellationToken cancellationToken) => db.ExecuteAsync(
         $"""
@@ -89,6 +119,8 @@ internal sealed class SubscriptionTables(CoterieClient db, string prefix, string
     /// </param>
     public Task UnparkAsync(string stream, long handled, long generation, CancellationToken cancellationToken) => db.ExecuteAsync(
         $"DELETE FROM {_parked} {Of(stream)} IF version < {handled} AND generation = {generation}", Quorum, cancellationToken);
+
+    private static string JsonOf(RebuildRecord record) => JsonSerializer.Serialize(record, StoredJson.Default.RebuildRecord);
 
     private static string Shortened(string error) => string.Concat(error.EnumerateRunes().Take(ErrorLengthMax));
 

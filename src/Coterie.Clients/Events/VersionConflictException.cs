@@ -15,4 +15,7 @@ public sealed class VersionConflictException(string stream, long expected, long 
 
     /// <summary>The version of the stream's last event; 0 if it has none.</summary>
     public long CurrentVersion => current;
+
+    /// <summary>False if the application has thrown it, as from a command's decision. That command is not repeated.</summary>
+    internal bool IsFromStore { get; init; }
 }

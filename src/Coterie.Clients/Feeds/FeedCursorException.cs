@@ -6,4 +6,8 @@ namespace Coterie.Clients.Feeds;
 /// </summary>
 /// <param name="message">Which cursor it is, and why it is not valid.</param>
 /// <param name="inner">The server's error, if it refused the cursor.</param>
-public sealed class FeedCursorException(string message, Exception? inner = null) : CoterieException(message, inner);
+public sealed class FeedCursorException(string message, Exception? inner = null) : CoterieException(message, inner)
+{
+    /// <summary>Whether the next record has expired. A break may still lie among the expired records.</summary>
+    internal bool HasExpired => Message.Contains("is before the oldest record that is kept", StringComparison.Ordinal);
+}

@@ -5,6 +5,7 @@ using Coterie.Clients.Mapping;
 using Coterie.Clients.Nodes;
 using Coterie.Clients.Requests;
 using Coterie.Model.Schema;
+using Coterie.Model.Time;
 
 namespace Coterie.Clients.Feeds;
 
@@ -114,6 +115,44 @@ public sealed class FeedProcessor<[DynamicallyAccessedMembers(TypeShape.Members)
         await new LeaseTable(feed.Db, Leases, name, tableId, Guid.Empty).RequestRebuildAsync(cancellationToken);
     }
 
+    /// <summary>
+    /// Returns the age of the oldest record after the stored checkpoints, or for how long a rebuild has been due. It is null if there are
+    /// no checkpoints, or the feed refuses one.
+    /// </summary>
+    internal async Task<(bool NeedsRebuild, TimeSpan? Lag)> LagAsync(CancellationToken cancellationToken)
+    {
+        var tableId = await feed.KnownTableIdAsync(cancellationToken);
+        var stored = await new LeaseTable(feed.Db, Leases, name, tableId, Guid.Empty).CheckpointsAsync(cancellationToken);
+        var due = stored.FindAll(static shard => shard.Checkpoint == Lease.NeedsRebuild);
+        if (stored.Count == 0 || due.Count > 0)
+        {
+            return (true, due.Max(shard => (TimeSpan?)AgeOf(shard.Written)));
+        }
+
+        try
+        {
+            var singly = new FeedReader<T>(feed.Db, feed.Table, feed.Keyspace, new() { PageSize = 1 }).Unmapped();
+            var pages = await Task.WhenAll(stored.ConvertAll(shard => singly.ReadAsync(shard.Shard, shard.Checkpoint, cancellationToken)));
+            return (false, pages.Max(page => page.Records is [var next, ..] ? AgeOf(next.Timestamp) : TimeSpan.Zero));
+        }
+        catch (FeedCursorException)
+        {
+            return (false, null);
+        }
+
+        TimeSpan AgeOf(long timestamp) => TimeSpan.FromMicroseconds(Math.Max(0, Topology.Environment.Time.Microseconds() - timestamp));
+    }
+
+    /// <summary>Returns a rebuild that hands all rows of the table to the application; null if that has no code for them.</summary>
+    internal Rebuilder? RebuilderOf(Func<IAsyncEnumerable<T>, CancellationToken, Task>? load) => load is null ? null : async (_, stop) =>
+    {
+        var shards = await feed.LoadAsync(load, stop);
+
+        // The application may have returned early.
+        stop.ThrowIfCancellationRequested();
+        return [.. shards.Select(static shard => shard.Newest)];
+    };
+
     internal async Task RunWithAsync(FeedHandling<T> handling, CancellationToken cancellationToken)
     {
         Validate();
@@ -137,7 +176,7 @@ public sealed class FeedProcessor<[DynamicallyAccessedMembers(TypeShape.Members)
     }
 
     private FeedHandling<T> Handling(BatchHandler<T> handle, int batchSize) =>
-        new(handle, batchSize, Rebuild, OnFailure ?? FeedFailurePolicy.Stop);
+        new(handle, batchSize, RebuilderOf(Rebuild), OnFailure ?? FeedFailurePolicy.Stop);
 
     private void Validate()
     {

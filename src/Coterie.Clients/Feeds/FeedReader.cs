@@ -155,6 +155,20 @@ public sealed class FeedReader<[DynamicallyAccessedMembers(TypeShape.Members)] T
         return ids is [var id] ? id : null;
     }
 
+    /// <summary>Returns the feed's period, which rises with each break; null if the table is gone or the node is before 0.13.0.</summary>
+    internal async Task<int?> PeriodAsync(Guid tableId, CancellationToken cancellationToken)
+    {
+        try
+        {
+            CqlStatement select = $"SELECT period FROM system.feed_periods WHERE table_id = {tableId}";
+            return await db.QueryFirstOrDefaultAsync<int?>(select, new() { Consistency = Consistency.Serial }, cancellationToken);
+        }
+        catch (InvalidRequestException)
+        {
+            return null;
+        }
+    }
+
     /// <summary>Reads one page of the records after a cursor.</summary>
     internal async Task<Page> ReadAsync(int shard, long? after, CancellationToken cancellationToken)
     {

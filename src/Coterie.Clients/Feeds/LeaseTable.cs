@@ -31,6 +31,13 @@ internal sealed class LeaseTable(CoterieClient db, CqlName table, string process
     public ValueTask<List<Lease>> ReadAsync(CancellationToken cancellationToken) =>
         db.QueryAsync<Lease>($"SELECT * FROM {table} {Partition} AND shard >= 0", Serial, cancellationToken).ToListAsync(cancellationToken);
 
+    /// <summary>Reads each shard's checkpoint, with the timestamp of its write.</summary>
+    public ValueTask<List<(int Shard, long Checkpoint, long Written)>> CheckpointsAsync(CancellationToken cancellationToken)
+    {
+        CqlStatement select = $"SELECT shard, checkpoint, writetime(checkpoint) FROM {table} {Partition} AND shard >= 0";
+        return db.QueryAsync<(int, long, long)>(select, Quorum, cancellationToken).ToListAsync(cancellationToken);
+    }
+
     /// <summary>Finds the id of an earlier table with this name for which the processor has checkpoints; null if there is none.</summary>
     /// <remarks>Checkpoints from version 0.10.0 have no name. They count if their table no longer exists.</remarks>
     /// <param name="hasNames">Whether the lease table has the column for names.</param>
@@ -87,8 +94,8 @@ internal sealed class LeaseTable(CoterieClient db, CqlName table, string process
         $"UPDATE {table} SET checkpoint = {Lease.NeedsRebuild} {Partition} AND shard = 0 IF EXISTS", cancellationToken);
 
     /// <summary>Ends a rebuild: sets all checkpoints at once, if this instance still owns all shards.</summary>
-    public Task<bool> RestartAsync(IEnumerable<FeedShard> shards, CancellationToken cancellationToken) => db.RetryAsync(
-        () => WriteAsync(CqlStatement.UnloggedBatch([.. shards.Select(shard => Reset(shard.Shard, shard.Newest))])), cancellationToken);
+    public Task<bool> RestartAsync(IEnumerable<long> cursors, CancellationToken cancellationToken) => db.RetryAsync(
+        () => WriteAsync(CqlStatement.UnloggedBatch([.. cursors.Select((cursor, shard) => Reset(shard, cursor))])), cancellationToken);
 
     private CqlStatement Reset(int shard, long checkpoint) =>
         $"UPDATE {table} SET checkpoint = {checkpoint} {Partition} AND shard = {shard} IF owner = {instance}";

@@ -161,12 +161,7 @@ internal sealed class ProcessorInstance<[DynamicallyAccessedMembers(TypeShape.Me
         return isAssigned && (isOwned || (!live.Contains(lease.Owner ?? Guid.Empty) && await leases.TakeAsync(lease)));
     }
 
-    private async Task RebuildAsync(CancellationToken stop)
-    {
-        var shards = await delivery.RebuildAsync(stop);
-        stop.ThrowIfCancellationRequested();
-        await leases.RestartAsync(shards, stop);
-    }
+    private async Task RebuildAsync(CancellationToken stop) => await leases.RestartAsync(await delivery.RebuildAsync(stop), stop);
 
     /// <summary>Removes the instances whose leases have expired, and returns the others in the order of their ids.</summary>
     private async Task<List<Guid>> LiveAsync(Dictionary<Guid, long> beats)

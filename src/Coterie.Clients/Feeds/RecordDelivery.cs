@@ -26,22 +26,22 @@ internal sealed class RecordDelivery<[DynamicallyAccessedMembers(TypeShape.Membe
     /// </remarks>
     public Task FollowAsync(ShardWorker worker, CancellationToken stop) => handling.Hold(
         worker.Shard,
-        (handle, end) => handling.OnFailure == FeedFailurePolicy.Stop
-            ? FollowAsync(_feed, handle, worker, end)
-            : FollowAsync(_feed.Unmapped(), (batch, token) => handle(Map(batch), token), worker, end),
+        (handle, catchUp, end) => handling.OnFailure == FeedFailurePolicy.Stop
+            ? FollowAsync(_feed, handle, catchUp, worker, end)
+            : FollowAsync(_feed.Unmapped(), (batch, token) => handle(Map(batch), token), catchUp, worker, end),
         stop);
 
     /// <inheritdoc cref="FeedReader{T}.CheckTableAsync"/>
     public Task CheckTableAsync(CancellationToken stop) => _feed.CheckTableAsync(tableId, stop);
 
-    /// <summary>Hands the table's rows to the application, and returns the numbers from which to follow the feed.</summary>
-    public async Task<IReadOnlyList<FeedShard>> RebuildAsync(CancellationToken stop)
+    /// <summary>Repeats the rebuild until it succeeds, and returns the numbers from which to follow the feed.</summary>
+    public async Task<IReadOnlyList<long>> RebuildAsync(CancellationToken stop)
     {
         for (var failures = 0; ; failures++)
         {
             try
             {
-                return await _feed.LoadAsync(handling.Rebuild!, stop);
+                return await handling.Rebuild!(tableId, stop);
             }
             catch (Exception e) when (IsTolerated(e))
             {
@@ -54,9 +54,30 @@ internal sealed class RecordDelivery<[DynamicallyAccessedMembers(TypeShape.Membe
     }
 
     private async Task FollowAsync<[DynamicallyAccessedMembers(TypeShape.Members)] TRow>(
-        FeedReader<TRow> feed, BatchHandler<TRow> handle, ShardWorker worker, CancellationToken stop)
+        FeedReader<TRow> feed, BatchHandler<TRow> handle, ExpiryHandler? catchUp, ShardWorker worker, CancellationToken stop)
     {
         using var lag = metrics.Track(worker);
+        while (true)
+        {
+            try
+            {
+                await DeliverPagesAsync(feed, handle, worker, lag, stop);
+            }
+            catch (FeedCursorException e) when (e.HasExpired && catchUp is not null)
+            {
+                if (await catchUp(tableId, stop) is not { } cursor)
+                {
+                    throw;
+                }
+
+                worker.Handled = cursor;
+            }
+        }
+    }
+
+    private async Task DeliverPagesAsync<[DynamicallyAccessedMembers(TypeShape.Members)] TRow>(
+        FeedReader<TRow> feed, BatchHandler<TRow> handle, ShardWorker worker, ProcessorMetrics.ShardLag lag, CancellationToken stop)
+    {
         await foreach (var page in feed.PagesAsync([(worker.Shard, worker.Handled)], tableId, stop))
         {
             lag.NoteNewest(page[^1].Number);

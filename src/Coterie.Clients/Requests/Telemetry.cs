@@ -85,6 +85,12 @@ internal static partial class Telemetry
         }
     }
 
+    /// <summary>Begins the span of an event's handler, in the trace of its append. Null if that had none, or nothing listens.</summary>
+    public static Activity? BeginHandling(string subscription, string? traceParent, string? traceState) =>
+        ActivityContext.TryParse(traceParent, traceState, isRemote: true, out var parent)
+            ? Source.StartActivity($"process {subscription}", ActivityKind.Consumer, parent)
+            : null;
+
     /// <summary>A connection serves many requests at once, so it always counts as used.</summary>
     public static void CountConnection(IPEndPoint node, int change) =>
         Connections.Add(change, new("db.client.connection.pool.name", node.ToString()), new("db.client.connection.state", "used"));
@@ -145,6 +151,24 @@ internal static partial class Telemetry
 
     [LoggerMessage(14, LogLevel.Error, "The subscription {Subscription} has parked the stream {Stream} after version {Version}")]
     public static partial void StreamParked(this ILogger log, Exception error, string subscription, string stream, long version);
+
+    [LoggerMessage(18, LogLevel.Warning, "The subscription {Subscription} skips version {Version} of the stream {Stream}, as requested")]
+    public static partial void EventSkipped(this ILogger log, Exception error, string subscription, long version, string stream);
+
+    [LoggerMessage(19, LogLevel.Information, "The subscription {Subscription} has rebuilt {Percent}% of its streams")]
+    public static partial void RebuildProgressed(this ILogger log, string subscription, int percent);
+
+    [LoggerMessage(20, LogLevel.Information, "The rebuild of {Subscription} has ended")]
+    public static partial void RebuildEnded(this ILogger log, string subscription);
+
+    [LoggerMessage(21, LogLevel.Warning, "The subscription {Subscription} catches up from the table: records of shard {Shard} have expired")]
+    public static partial void CatchingUp(this ILogger log, string subscription, int shard);
+
+    [LoggerMessage(22, LogLevel.Error, "The subscription {Subscription} cannot get past some streams of the table, and will try them again")]
+    public static partial void ScanHeldUp(this ILogger log, Exception error, string subscription);
+
+    [LoggerMessage(23, LogLevel.Warning, "The snapshot {Snapshot} of the stream {Stream} is not used: {Reason}")]
+    public static partial void SnapshotNotUsed(this ILogger log, string snapshot, string stream, string reason);
 
     [LoggerMessage(5, LogLevel.Warning, "The server warns: {Warning}")]
     private static partial void ServerWarned(this ILogger log, string warning);

@@ -70,7 +70,11 @@ public sealed class Feed
     public static int ShardOf(Token token, int shards) => (int)Math.BigMul((ulong)(token.Value ^ long.MinValue), (ulong)shards, out _);
 
     /// <summary>The tokens of a shard: those above <c>After</c>, up to <c>Last</c>.</summary>
-    public (Token After, Token Last) TokensOf(int shard) => (shard == 0 ? Token.Minimum : LastOf(shard - 1), LastOf(shard));
+    public (Token After, Token Last) TokensOf(int shard) => TokensOf(shard, Options.Shards);
+
+    /// <inheritdoc cref="TokensOf(int)"/>
+    public static (Token After, Token Last) TokensOf(int shard, int shards) =>
+        (shard == 0 ? Token.Minimum : LastOf(shard - 1, shards), LastOf(shard, shards));
 
     internal TableSchema Derive(string suffix, StorageId storageId, ImmutableArray<ColumnSchema> columns, int maxTtl = 0)
     {
@@ -83,5 +87,6 @@ public sealed class Feed
         return new TableSchema(Table.Keyspace, Table.Name + suffix, id, storageId, columns, options) { PartOf = this };
     }
 
-    private Token LastOf(int shard) => new((long)(ulong)((((UInt128)(shard + 1) << 64) - 1) / (uint)Options.Shards) ^ long.MinValue);
+    private static Token LastOf(int shard, int shards) =>
+        new((long)(ulong)((((UInt128)(shard + 1) << 64) - 1) / (uint)shards) ^ long.MinValue);
 }

@@ -10,8 +10,8 @@ namespace Coterie.Server.Access;
 /// <summary>Checks that a session's role has the permissions a statement needs. Allows all if authentication is off.</summary>
 internal sealed class AccessControl(IMetadataView metadata)
 {
-    /// <summary>The system tables that drivers query when they connect.</summary>
-    private static readonly string[] DriverTables = ["local", "peers", "peers_v2", "member_names", "format_level"];
+    /// <summary>The system tables that drivers query by themselves.</summary>
+    private static readonly string[] DriverTables = ["local", "peers", "peers_v2", "member_names", "format_level", "feed_periods"];
 
     /// <exception cref="ClientErrorException">The role is not authorized.</exception>
     public void Check(Login? login, Plan plan)

@@ -24,6 +24,7 @@ public sealed class NeededPermissionTests
         ("SELECT key FROM system.local", []),
         ("SELECT * FROM system.member_names", []),
         ("SELECT * FROM system.format_level", []),
+        ("SELECT * FROM system.feed_periods", []),
         ("SELECT * FROM system_schema.tables", []),
         ("SELECT * FROM system_auth.roles", ["SELECT ON system_auth.roles"]),
         ("SELECT * FROM system_views.clients", ["SELECT ON KEYSPACE system_views"]),

@@ -24,6 +24,13 @@ internal static class SchemaRows
 
     public static IEnumerable<SystemRow> Tables(SystemSource source) => All(source.Metadata).SelectMany(k => k.VisibleTables).Select(Table);
 
+    /// <summary>The rows of <c>system.feed_periods</c>, by which a client learns of a break among records that have expired.</summary>
+    public static IEnumerable<SystemRow> FeedPeriods(SystemSource source) =>
+        from keyspace in source.Metadata.Keyspaces.Values
+        from table in keyspace.Tables.Values
+        where table.Options.Feed is not null
+        select new SystemRow { ["table_id"] = SystemValue.Uuid(table.Id), ["period"] = SystemValue.Int(table.Options.Feed!.Period) };
+
     public static IEnumerable<SystemRow> Columns(SystemSource source) =>
         All(source.Metadata).SelectMany(k => k.VisibleTables).SelectMany(t => t.Columns.Select(c => Column(t, c)));
 

@@ -33,6 +33,7 @@ internal static class SystemTableDefinitions
             "preferred_port int, rack text, release_version text, schema_version uuid, tokens frozen<set<text>>"),
         (SystemKeyspaces.System, "member_names", "host names of the members that have one", "*host_id uuid, host text"),
         (SystemKeyspaces.System, "format_level", "the format level that the cluster uses", "*level int"),
+        (SystemKeyspaces.System, "feed_periods", "for each feed, a number that rises with its breaks", "*table_id uuid, period int"),
         (SystemKeyspaces.System, "prepared_statements", "prepared statements", "*prepared_id blob, logged_keyspace text, query_string text"),
         (SystemKeyspaces.System, "size_estimates", "per-table primary range size estimates, table is deprecated in favor of table_estimates",
             "*keyspace_name text, +table_name text, +range_start text, +range_end text, mean_partition_size bigint, partitions_count bigint"),

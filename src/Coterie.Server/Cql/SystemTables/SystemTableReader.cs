@@ -27,6 +27,7 @@ internal sealed class SystemTableReader(
         [(SystemKeyspaces.System, "peers_v2")] = NodeRows.PeersV2,
         [(SystemKeyspaces.System, "member_names")] = NodeRows.Names,
         [(SystemKeyspaces.System, "format_level")] = NodeRows.Format,
+        [(SystemKeyspaces.System, "feed_periods")] = SchemaRows.FeedPeriods,
         [(SystemKeyspaces.System, "size_estimates")] = SizeRows.Estimates,
         [(SystemKeyspaces.System, "table_estimates")] = SizeRows.EstimatesByRangeType,
         [(SystemKeyspaces.System, "IndexInfo")] = VirtualRows.BuiltIndexes,

@@ -1,0 +1,109 @@
+using System.Globalization;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using System.Text.Json.Serialization.Metadata;
+
+namespace Coterie.Clients.Events;
+
+/// <summary>Changes an event's stored JSON to today's shape, as it is read. It must leave JSON alone that has that shape already.</summary>
+/// <param name="storedName">The name of the type as it is stored, even if that is a former name; null if there is none.</param>
+/// <param name="json">The event, to be changed in place.</param>
+public delegate void EventUpgrade(string? storedName, JsonObject json);
+
+/// <summary>Converts events to JSON and back.</summary>
+internal sealed class EventCodec<T>(JsonTypeInfo<T> json, IReadOnlyDictionary<string, string>? formerNames, EventUpgrade? upgrade)
+{
+    private readonly string _nameProperty = json.PolymorphismOptions?.TypeDiscriminatorPropertyName ?? "$type";
+
+    /// <exception cref="ArgumentException">The event is null, or would not be read as its own type.</exception>
+    public string Serialize(T data)
+    {
+        var text = JsonSerializer.Serialize(data ?? throw new ArgumentException("An event must not be null"), json);
+        T? read;
+        try
+        {
+            read = Deserialize(text);
+        }
+        catch (Exception e)
+        {
+            throw Unreadable($"could not be read again ({e.Message})", e);
+        }
+
+        // Collections and untyped JSON keep their content, whichever class holds it.
+        var keepsContent = read is JsonElement or JsonNode || json.Kind is JsonTypeInfoKind.Enumerable or JsonTypeInfoKind.Dictionary;
+        return keepsContent || read?.GetType() == data.GetType() ? text : throw Unreadable($"would be read as {read?.GetType()}", null);
+
+        ArgumentException Unreadable(string why, Exception? cause) => new(
+            $"An event of the type {data.GetType()} {why}. Each type that derives from {typeof(T).Name} needs a name of its own there: "
+            + $"[JsonDerivedType(typeof({data.GetType().Name}), \"name\")]",
+            cause);
+    }
+
+    /// <exception cref="JsonException">The event cannot be read. The message names its stream and its version.</exception>
+    public StoredEvent<T> Map(EventRow row) => Reading(row, () =>
+        new StoredEvent<T>(row.Stream, row.Version!.Value, row.AppendId!.Value, row.Time!.Value, Deserialize(row.Data!)!)
+        {
+            Metadata = EventMetadata.Parse(row.EventMetadata),
+        });
+
+    /// <summary>Returns a test of whether a stored event is of one of these types, or derives from one.</summary>
+    /// <exception cref="ArgumentException">No event can be of one of the types.</exception>
+    public Predicate<EventRow> FilterOf(IEnumerable<Type> types)
+    {
+        var names = types.SelectMany(NamesOf).ToHashSet();
+        return row => Reading(row, () => names.Contains(NameOf(Upgraded(row.Data!))));
+    }
+
+    private static TResult Reading<TResult>(EventRow row, Func<TResult> read)
+    {
+        try
+        {
+            return read();
+        }
+        catch (Exception e)
+        {
+            throw new JsonException($"Version {row.Version} of the stream {row.Stream} cannot be read: {e.Message}", e);
+        }
+    }
+
+    private List<string?> NamesOf(Type type)
+    {
+        var names = (json.PolymorphismOptions?.DerivedTypes ?? [])
+            .Where(derived => derived.TypeDiscriminator is not null && derived.DerivedType.IsAssignableTo(type))
+            .Select(static derived => Convert.ToString(derived.TypeDiscriminator, CultureInfo.InvariantCulture))
+            .ToList();
+        return names.Count > 0 ? names : throw new ArgumentException($"{typeof(T).Name} has no JsonDerivedType with a name for {type}");
+    }
+
+    private T? Deserialize(string text) =>
+        formerNames?.Count > 0 || upgrade is not null ? Upgraded(text).Deserialize(json) : JsonSerializer.Deserialize(text, json);
+
+    private JsonNode? Upgraded(string text)
+    {
+        var node = JsonNode.Parse(text, documentOptions: new() { MaxDepth = json.Options.MaxDepth });
+        if (node is not JsonObject members)
+        {
+            return node;
+        }
+
+        var storedName = NameOf(members);
+        if (storedName is not null && formerNames?.GetValueOrDefault(storedName) is { } name)
+        {
+            members[_nameProperty] = name;
+        }
+
+        upgrade?.Invoke(storedName, members);
+
+        // The serializer needs the name first.
+        if (members.IndexOf(_nameProperty) is > 0 and var index)
+        {
+            var moved = members[index];
+            members.RemoveAt(index);
+            members.Insert(0, _nameProperty, moved);
+        }
+
+        return members;
+    }
+
+    private string? NameOf(JsonNode? node) => (node as JsonObject)?[_nameProperty]?.ToString();
+}

@@ -1,0 +1,97 @@
+using System.Text.Json;
+using Coterie.Clients.Requests;
+using Microsoft.Extensions.Logging;
+
+namespace Coterie.Clients.Events;
+
+/// <summary>Loads an aggregate's state from its snapshot and the later events, and stores new snapshots.</summary>
+internal sealed class StateLoader<T>(EventTable table, EventCodec<T> codec, ILogger log)
+{
+    private const int SnapshotLengthMax = 1024 * 1024;
+
+    /// <remarks>
+    /// The version is read first, and no later one is included. Otherwise a state could have events from before a masking with a version
+    /// from after it, and a snapshot or a command could store the masked data again. For the same reason, all reads are at QUORUM.
+    /// </remarks>
+    public async Task<(TState State, long Version)> LoadAsync<TState>(
+        string stream, Aggregate<TState, T> aggregate, CancellationToken cancellationToken)
+    {
+        var version = await table.VersionAsync(stream, table.Quorum, cancellationToken);
+        var snapshots = version > 0 ? aggregate.Snapshots : null;
+        var snapshot = snapshots is null ? null : await ReadSnapshotAsync(stream, snapshots, cancellationToken);
+        var (state, after) = snapshot ?? (aggregate.Create(), 0);
+        if (after >= version)
+        {
+            return (state, after);
+        }
+
+        var later = new StreamSlice(stream, after + 1, checked((int)(version - after))) { KnownVersion = version };
+        await foreach (var row in table.ReadAsync(later, table.Quorum, cancellationToken))
+        {
+            state = row.IsEvent() ? aggregate.Apply(state, codec.Map(row).Data) : state;
+        }
+
+        if (later.Count >= snapshots?.Every)
+        {
+            await TryStoreSnapshotAsync(stream, snapshots, state, version, cancellationToken);
+        }
+
+        return (state, version);
+    }
+
+    private async Task<(TState State, long Version)?> ReadSnapshotAsync<TState>(
+        string stream, SnapshotPolicy<TState> policy, CancellationToken cancellationToken)
+    {
+        if (await table.SnapshotAsync(stream, policy.Key, table.Quorum, cancellationToken) is not { } row)
+        {
+            return null;
+        }
+
+        try
+        {
+            return (Deserialize(row.Data, policy), row.LastVersion);
+        }
+        catch (Exception e)
+        {
+            log.SnapshotNotUsed(policy.Name, stream, e.Message);
+            return null;
+        }
+    }
+
+    /// <summary>A snapshot only saves time, so no failure to store it fails the load.</summary>
+    private async Task TryStoreSnapshotAsync<TState>(
+        string stream, SnapshotPolicy<TState> policy, TState state, long version, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var json = JsonSerializer.Serialize(state, policy.Json);
+            if (json.Length > SnapshotLengthMax)
+            {
+                throw new JsonException($"It has {json.Length} characters, and the limit is {SnapshotLengthMax}");
+            }
+
+            if (json == "{}" || Deserialize(json, policy)?.GetType() != state?.GetType())
+            {
+                throw new JsonException($"Its JSON does not hold a {state?.GetType()}");
+            }
+
+            await table.TryStoreSnapshotAsync(stream, policy.Key, new(version, json), cancellationToken);
+        }
+        catch (Exception e) when (e is not OperationCanceledException)
+        {
+            log.SnapshotNotUsed(policy.Name, stream, e.Message);
+        }
+    }
+
+    /// <exception cref="JsonException">The state does not give the same JSON again, so it would be wrong.</exception>
+    private static TState Deserialize<TState>(string json, SnapshotPolicy<TState> policy)
+    {
+        var state = JsonSerializer.Deserialize(json, policy.Json)!;
+
+        // Sets and dictionaries may come in another order in each process, so the order of the characters does not count.
+        var again = JsonSerializer.Serialize(state, policy.Json);
+        return again == json || again.Order().SequenceEqual(json.Order())
+            ? state
+            : throw new JsonException("A member has no setter, or the state's type has changed without a new Shape");
+    }
+}
