@@ -326,6 +326,12 @@ public static class Limits
     /// <summary>Bytes queued for a node's writer loop: room for a few mutations of the largest size.</summary>
     public const long WriterQueuedBytesMax = 64L * 1024 * 1024;
 
+    /// <summary>Further writes that a full writer queue accepts if they store the node's own state or free space.</summary>
+    public const int WriterReservedWrites = 1_024;
+
+    /// <summary>Further bytes for those writes.</summary>
+    public const long WriterReservedBytes = 4L * 1024 * 1024;
+
     /// <summary>A batch of the writer loop takes no further write once it has this many bytes, so that one fsync stays short.</summary>
     public const int WriterBatchBytesMax = 1024 * 1024;
 

@@ -1,3 +1,4 @@
+using Coterie.Model;
 using System.Buffers;
 using Coterie.Model.Formats;
 using Coterie.Storage.Writer;
@@ -79,6 +80,24 @@ public sealed class StorageWriterTests : IAsyncDisposable
         Assert.Equal(1, _engine.OperationsOfLast);
         _engine.End(null);
         Assert.Equal(WriteResult.Durable, await whole.Result);
+        await _writer.StopAsync();
+    }
+
+    /// <summary>Peers can fill the queue of a node that is starting, which must still be able to store its own state.</summary>
+    [Fact]
+    public async Task A_full_queue_has_a_bounded_reserve_for_the_state_of_the_node()
+    {
+        Enqueue();
+        await _engine.CommitBegunAsync();
+        Assert.Equal(4, Enumerable.Range(0, 5).Count(_ => _writer.TryEnqueue(new Write(250))));
+
+        var own = Enumerable.Range(0, 2_000).Select(static _ => new Write(10) { MayUseReserve = true }).Where(_writer.TryEnqueue).ToList();
+
+        Assert.Equal(Limits.WriterReservedWrites, own.Count);
+        _engine.End(null);
+        await _engine.CommitBegunAsync();
+        _engine.End(null);
+        Assert.Equal(WriteResult.Durable, await own[^1].Result);
         await _writer.StopAsync();
     }
 
@@ -329,6 +348,8 @@ public sealed class StorageWriterTests : IAsyncDisposable
         public Task<WriteResult> Result => _result.Task;
 
         public int Bytes => bytes;
+
+        public bool MayUseReserve { get; init; }
 
         public void AppendTo(StorageBatch batch)
         {

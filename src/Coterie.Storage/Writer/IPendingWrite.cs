@@ -19,7 +19,7 @@ public interface IPendingWrite
     /// <summary>The number of bytes that the write adds, which the writer uses to limit its batches.</summary>
     int Bytes { get; }
 
-    /// <summary>True for a small write needed to free space (a deletion, or node-local state), which may use the disk reserve.</summary>
+    /// <summary>True for a small write that frees space or stores node-local state. It may use the reserves of disk and queue.</summary>
     bool MayUseReserve => false;
 
     /// <summary>Adds the write's operations to the batch. Called once, on the writer loop.</summary>

@@ -58,7 +58,8 @@ public sealed partial class StorageWriter : IStorageWriter
         _leaves = leaves;
         Listeners = listeners ?? [];
         _logger = logger;
-        _queue = Channel.CreateBounded<IPendingWrite>(new BoundedChannelOptions(options.QueuedWritesMax) { SingleReader = true });
+        _queue = Channel.CreateBounded<IPendingWrite>(
+            new BoundedChannelOptions(options.QueuedWritesMax + Limits.WriterReservedWrites) { SingleReader = true });
     }
 
     /// <summary>
@@ -88,6 +89,9 @@ public sealed partial class StorageWriter : IStorageWriter
         Volatile.Read(ref _fullWrites),
         Volatile.Read(ref _failedWrites));
 
+    /// <summary>Whether the queue has room outside its reserve. Threads that race may each take one place of the reserve.</summary>
+    private bool HasRoom => _queue.Reader.Count < _options.QueuedWritesMax;
+
     /// <summary>Starts the loop on the caller's scheduler.</summary>
     public void Start()
     {
@@ -100,7 +104,8 @@ public sealed partial class StorageWriter : IStorageWriter
         // An empty queue accepts a write larger than the queue's byte limit. Such a write is of legal size, and could never succeed otherwise.
         var bytes = write.Bytes;
         var queued = Interlocked.Add(ref _queuedBytes, bytes);
-        if ((queued <= _options.QueuedBytesMax || queued == bytes) && _queue.Writer.TryWrite(write))
+        var bytesMax = _options.QueuedBytesMax + (write.MayUseReserve ? Limits.WriterReservedBytes : 0);
+        if ((queued <= bytesMax || queued == bytes) && (write.MayUseReserve || HasRoom) && _queue.Writer.TryWrite(write))
         {
             _queued.Set();
             return true;
@@ -119,7 +124,11 @@ public sealed partial class StorageWriter : IStorageWriter
             Volatile.Write(ref _isSyncDue, true);
 
             // Wakes the loop. If the queue is full, no wake-up is needed: the next batch of queued writes performs the sync.
-            _queue.Writer.TryWrite(Nudge.Instance);
+            if (HasRoom)
+            {
+                _queue.Writer.TryWrite(Nudge.Instance);
+            }
+
             _queued.Set();
         }
     }

@@ -14,8 +14,10 @@ internal static class NodeQueues
     public static IEnumerable<QueueLevel> Levels(CoterieNode node)
     {
         var writer = node.WriterCounts;
-        yield return new QueueLevel("writes that wait for the disk", writer.QueuedWrites, Limits.WriterQueuedWritesMax);
-        yield return new QueueLevel("bytes that wait for the disk", writer.QueuedBytes, Limits.WriterQueuedBytesMax);
+        yield return new QueueLevel(
+            "writes that wait for the disk", writer.QueuedWrites, Limits.WriterQueuedWritesMax + Limits.WriterReservedWrites);
+        yield return new QueueLevel(
+            "bytes that wait for the disk", writer.QueuedBytes, Limits.WriterQueuedBytesMax + Limits.WriterReservedBytes);
         yield return new QueueLevel("prepared statements", node.PreparedStatements, Limits.PreparedStatementsMax);
         yield return new QueueLevel("connections of clients", node.Counters.Server.ConnectionsOpen.Value, Limits.CqlConnectionsMax);
         yield return new QueueLevel("hints on their way to the disk", node.HintsStoring, Limits.HintsStoringMax);
