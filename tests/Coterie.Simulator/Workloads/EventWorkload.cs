@@ -16,37 +16,42 @@ public enum EventMistake
 
     /// <summary>After an UnknownOutcomeException, the writer retries with a new append id instead of the same one.</summary>
     RepeatsWithNewId,
+
+    /// <summary>A snapshot from before a masking is stored again after it.</summary>
+    SnapshotOutlivesMasking,
+
+    /// <summary>An erased stream keeps its marker's version, so that an append can follow.</summary>
+    ErasedStreamStaysOpen,
 }
 
 /// <summary>
-/// Instances append numbered events to a few streams of an <see cref="EventStore{T}"/>, and share a subscription that copies them into
-/// a projection. They crash and ask for rebuilds, and some events fail for a while.
+/// Instances write to a few streams of an <see cref="EventStore{T}"/>, and share a subscription that copies them into a projection. They
+/// crash and ask for rebuilds. In odd seeds, the subscription also pauses for longer than the feed keeps its records.
 /// </summary>
 public sealed class EventWorkload(SimulatedCluster cluster, string keyspace, TimeSpan tick, bool isLeaderBased, EventMistake mistake)
 {
     private const int Instances = 3;
-    private const int FailingEvery = 23;
 
-    private static readonly string[] Streams = ["a", "b", "c", "d"];
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(5);
-    private static readonly TimeSpan FailingSpan = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan RunningSpan = TimeSpan.FromSeconds(12);
+    private static readonly TimeSpan PausedSpan = TimeSpan.FromSeconds(6);
     private static readonly JsonTypeInfo<int> Json = (JsonTypeInfo<int>)JsonSerializerOptions.Default.GetTypeInfo(typeof(int));
 
     private readonly DotNetClients _clients = new(cluster, ClientKind.DotNet, keyspace) { Settings = "Local Datacenter=dc1" };
     private readonly Random _random = cluster.Simulation.RandomStream("events");
-    private readonly Dictionary<string, List<int>> _projection = Streams.ToDictionary(static name => name, static _ => new List<int>());
-    private readonly Dictionary<int, (string Stream, long Version)> _acknowledged = [];
-    private readonly Dictionary<int, TimeSpan> _firstFailed = [];
-    private readonly HashSet<int> _refused = [];
+    private readonly bool _pauses = cluster.Simulation.Seed % 2 == 1;
     private readonly List<string> _violations = [];
     private readonly List<SimulatedMachine> _machines = [];
     private SimulatedProcess _supervisor = null!;
-    private int _lastEvent;
     private bool _isStopping;
 
     public int Succeeded { get; private set; }
 
     public int Failed { get; private set; }
+
+    private EventWriters Writers => field ??= new(cluster, _random, mistake, _violations);
+
+    private EventProjection Projection => field ??= new(cluster, _violations);
 
     public void Start(Replication replication)
     {
@@ -64,25 +69,15 @@ public sealed class EventWorkload(SimulatedCluster cluster, string keyspace, Tim
     public string? Check()
     {
         var stored = cluster.Simulation.Run(_supervisor, () => _clients.Of(_supervisor).RetryAsync(ReadAllAsync, default), Limit);
-        var places = stored.ToLookup(static one => one.Data, static one => (one.Stream, one.Version));
-        cluster.Simulation.RunUntil(() => Streams.All(IsProjected), Limit);
+        cluster.Simulation.RunUntil(() => _violations.Count > 0 || !Unprojected().Any(), Limit);
         _machines.ForEach(static machine => machine.Crash(silent: false));
-        string[] violations =
-        [
-            .. _violations,
-            .. places.Where(static same => same.Count() > 1).Select(static same => $"event {same.Key} is stored twice"),
-            .. _acknowledged.Where(one => !places[one.Key].Contains(one.Value)).Select(
-                static one => $"event {one.Key} is not at {one.Value}"),
-            .. _refused.Where(places.Contains).Select(static data => $"event {data} was refused, and is stored"),
-            .. Streams.Where(stream => !IsProjected(stream)).Select(static stream => $"the projection of {stream} differs from its events"),
-        ];
-        return stored.Count == 0 ? "no event was stored" : violations.FirstOrDefault();
+        return stored.Values.Sum(static events => events?.Count) == 0
+            ? "no event was stored"
+            : _violations.Concat(Writers.ViolationsIn(stored)).Concat(Unprojected()).FirstOrDefault();
 
-        bool IsProjected(string stream) =>
-            _projection[stream].SequenceEqual(stored.Where(one => one.Stream == stream).Select(static one => one.Data));
+        IEnumerable<string> Unprojected() => stored.Where(stream => !Projection.Matches(stream.Key, stream.Value))
+            .Select(static stream => $"the projection of {stream.Key} differs from its events");
     }
-
-    private static Guid IdOf(int number) => new(number, 0, 0, new byte[8]);
 
     private SimulatedMachine MachineOf(int number) => new(
         cluster.Simulation, $"service {number}", 4200 + number, new IPAddress([10, 0, 42, (byte)(number + 1)]),
@@ -97,11 +92,9 @@ public sealed class EventWorkload(SimulatedCluster cluster, string keyspace, Tim
         LeaseDuration = TimeSpan.FromSeconds(3),
         ResumeInterval = TimeSpan.FromSeconds(1),
         MaxParked = 1,
-        Reset = _ =>
-        {
-            Array.ForEach(Streams, stream => _projection[stream].Clear());
-            return Task.CompletedTask;
-        },
+        BatchSize = _random.Next(2) == 0 ? 2 : 300,
+        Reset = Projection.ResetAsync,
+        OnMarker = Projection.HandleAsync,
     };
 
     private async Task CreateAsync(Replication replication)
@@ -111,21 +104,18 @@ public sealed class EventWorkload(SimulatedCluster cluster, string keyspace, Tim
         await _clients.Of(_supervisor).ExecuteAsync(CqlStatement.FromText(statement));
         await StoreOf(_supervisor).CreateTableAsync();
         await SubscriptionOf(_supervisor).CreateTablesAsync();
+        if (_pauses)
+        {
+            await _clients.Of(_supervisor).ExecuteAsync($$"""ALTER TABLE events WITH feed = {'keep_seconds': 3}""");
+        }
     }
 
-    /// <summary>
-    /// Reads the events of all streams at SERIAL, which completes any pending proposal. The event store itself checks
-    /// that versions have no gaps.
-    /// </summary>
-    private async Task<List<StoredEvent<int>>> ReadAllAsync()
+    private async Task<Dictionary<string, List<StoredEvent<int>>?>> ReadAllAsync()
     {
-        var stored = new List<StoredEvent<int>>();
-        foreach (var stream in Streams)
+        var stored = new Dictionary<string, List<StoredEvent<int>>?>();
+        foreach (var stream in Writers.Streams)
         {
-            await foreach (var one in StoreOf(_supervisor, Consistency.Serial).ReadAsync(stream))
-            {
-                stored.Add(one);
-            }
+            stored[stream] = await Writers.ReadAsync(_clients.Of(_supervisor), StoreOf(_supervisor, Consistency.Serial), stream);
         }
 
         return stored;
@@ -134,7 +124,7 @@ public sealed class EventWorkload(SimulatedCluster cluster, string keyspace, Tim
     private void StartInstance(SimulatedMachine machine)
     {
         var process = machine.Start();
-        process.Post(async () => await SubscriptionOf(process).RunAsync(ProjectAsync, CancellationToken.None));
+        process.Post(async () => await SubscribeAsync(process));
         process.Post(async () =>
         {
             while (!_isStopping)
@@ -142,6 +132,10 @@ public sealed class EventWorkload(SimulatedCluster cluster, string keyspace, Tim
                 try
                 {
                     await WorkAsync(machine, process);
+                    Succeeded++;
+                }
+                catch (StreamErasedException)
+                {
                     Succeeded++;
                 }
                 catch (CoterieException e) when (e is NotAppliedException or UnknownOutcomeException)
@@ -154,7 +148,7 @@ public sealed class EventWorkload(SimulatedCluster cluster, string keyspace, Tim
 
     private async Task WorkAsync(SimulatedMachine machine, SimulatedProcess process)
     {
-        var (store, stream) = (StoreOf(process), Streams[_random.Next(Streams.Length)]);
+        var (store, stream) = (StoreOf(process), Writers.ChooseStream());
         long? expected = _random.Next(2) == 0 ? null : await store.VersionAsync(stream);
 
         // All instances act at the same ticks, so that they race.
@@ -165,7 +159,7 @@ public sealed class EventWorkload(SimulatedCluster cluster, string keyspace, Tim
             _supervisor.Post(async () => await CrashSoonAsync(machine));
         }
 
-        await AppendAsync(store, stream, expected);
+        await Writers.WriteAsync(_clients.Of(process), store, stream, expected);
         if (_random.Next(150) == 0)
         {
             cluster.Probes.Hit("rebuild requested");
@@ -173,49 +167,22 @@ public sealed class EventWorkload(SimulatedCluster cluster, string keyspace, Tim
         }
     }
 
-    private async Task AppendAsync(EventStore<int> store, string stream, long? expected)
+    private async Task SubscribeAsync(SimulatedProcess process)
     {
-        int[] events = [.. Enumerable.Range(0, _random.Next(1, 4)).Select(_ => ++_lastEvent)];
-        for (var (id, isFirst) = (IdOf(events[0]), true); ; isFirst = false)
+        while (_pauses && !_isStopping)
         {
-            try
+            // All instances pause at the same times.
+            var left = RunningSpan - TimeSpan.FromTicks(cluster.Simulation.Now.Ticks % (RunningSpan + PausedSpan).Ticks);
+            if (left > TimeSpan.Zero)
             {
-                var last = await store.AppendAsync(stream, events, expected, id);
-                events.Index().ToList().ForEach(one => _acknowledged[one.Item] = (stream, last - events.Length + 1 + one.Index));
-                return;
+                using var pause = new CancellationTokenSource(left, process.Time);
+                await SubscriptionOf(process).RunAsync(Projection.HandleAsync, pause.Token);
             }
-            catch (Exception e) when (e is VersionConflictException || (isFirst && e is NotAppliedException))
-            {
-                cluster.Probes.Hit(e is VersionConflictException ? "version conflict" : "append refused");
-                _refused.UnionWith(events);
-                return;
-            }
-            catch (UnknownOutcomeException)
-            {
-                cluster.Probes.Hit("append repeated by its caller");
-                id = mistake == EventMistake.RepeatsWithNewId ? IdOf(++_lastEvent) : id;
-            }
-        }
-    }
 
-    private Task ProjectAsync(StoredEvent<int> stored, CancellationToken stop)
-    {
-        var (now, events) = (cluster.Simulation.Now, _projection[stored.Stream]);
-        if (stored.Data % FailingEvery == 0 && (_firstFailed.TryAdd(stored.Data, now) || now - _firstFailed[stored.Data] < FailingSpan))
-        {
-            throw new PassingException();
+            await Task.Delay(tick, process.Time);
         }
 
-        if (stored.Version > events.Count + 1)
-        {
-            _violations.Add($"version {stored.Version} of {stored.Stream} was handled after version {events.Count}");
-        }
-        else if (stored.Version > events.Count)
-        {
-            events.Add(stored.Data);
-        }
-
-        return Task.CompletedTask;
+        await SubscriptionOf(process).RunAsync(Projection.HandleAsync, CancellationToken.None);
     }
 
     private async Task CrashSoonAsync(SimulatedMachine machine)
@@ -226,11 +193,5 @@ public sealed class EventWorkload(SimulatedCluster cluster, string keyspace, Tim
             machine.Crash(silent: false);
             StartInstance(machine);
         }
-    }
-
-    /// <summary>Has no stack trace in its text. A parked stream stores that text, and its line numbers vary with the JIT's tiers.</summary>
-    private sealed class PassingException() : Exception("This event fails for a while")
-    {
-        public override string ToString() => Message;
     }
 }

@@ -1,6 +1,6 @@
 using Coterie.Clients.Events;
 
-namespace Coterie.Clients.Tests;
+namespace Coterie.Clients.Tests.Events;
 
 public sealed class LeaderlessEventStoreTests(Database database) : EventStoreTests(database, isLeaderBased: false);
 
@@ -61,6 +61,76 @@ public abstract class EventStoreTests(Database database, bool isLeaderBased) : E
 
         var stored = await Store.ReadAsync("a").ToListAsync();
         Assert.Equal(Enumerable.Range(1, 20), versions.Select(version => ((Paid)stored[(int)version - 1].Data).Amount));
+    }
+
+    [Fact]
+    public async Task A_caller_learns_of_a_repeat_and_can_look_an_id_up()
+    {
+        var id = Guid.NewGuid();
+        AccountEvent[] events = [.. Enumerable.Range(1, 40).Select(static amount => new Paid(amount))];
+        await PayAsync("a", 1);
+        Assert.Null(await Store.FindAsync("a", id));
+        Assert.False((await Store.WriteAsync("a", events, id: id)).IsRepeat);
+        await PayAsync("a", 2);
+
+        foreach (var result in new[] { await Store.WriteAsync("a", [new Closed()], id: id), await Store.FindAsync("a", id) })
+        {
+            Assert.Equal((41, true), (result!.Version, result.IsRepeat));
+            Assert.Equal(events, result.Events);
+        }
+    }
+
+    [Fact]
+    public async Task An_append_whose_answer_was_lost_is_no_repeat()
+    {
+        var link = new FaultyLink();
+        await using var db = link.Connect(Options);
+        var store = new EventStore<AccountEvent>(db, AccountJson.Default.AccountEvent);
+        await store.AppendAsync("a", [new Paid(1)]);
+        link.ReplaceNext(static _ => null);
+
+        Assert.True(await store.WriteAsync("a", [new Closed()], expectedVersion: 1) is { Version: 2, Events: [Closed], IsRepeat: false });
+    }
+
+    [Fact]
+    public async Task One_client_queues_its_appends_to_a_stream_and_a_cancelled_one_leaves_the_queue()
+    {
+        var link = new FaultyLink();
+        await using var db = link.Connect(Options);
+        using var cancel = new CancellationTokenSource();
+        Task<long>[] appends;
+        using (await StreamTurn.TakeAsync(db, "events", "a", Timeout.InfiniteTimeSpan, default))
+        {
+            var cancelled = AppendAsync(cancel.Token);
+            appends = [.. Enumerable.Range(0, 100).Select(_ => AppendAsync(default))];
+            await cancel.CancelAsync();
+            await Assert.ThrowsAnyAsync<OperationCanceledException>(() => cancelled);
+            await Assert.ThrowsAsync<NotAppliedException>(() => StreamTurn.TakeAsync(db, "events", "a", TimeSpan.Zero, default));
+            Assert.Equal(0, link.Requests);
+        }
+
+        // Without conflicts, an append takes one write, and at most one read.
+        Assert.Equal(100, (await Task.WhenAll(appends)).Max());
+        Assert.InRange(link.Requests, 101, 200);
+
+        Task<long> AppendAsync(CancellationToken token) =>
+            new EventStore<AccountEvent>(db, AccountJson.Default.AccountEvent).AppendAsync("a", [new Closed()], cancellationToken: token);
+    }
+
+    [Fact]
+    public async Task A_count_limits_the_events_and_markers_do_not_use_it_up()
+    {
+        await PayAsync("a", 1, 2);
+        await MaskAsync("a", 1);
+        await PayAsync("a", 4, 5);
+        await MaskAsync("a", 4);
+
+        Assert.Equal([1, 2, 4], await Store.ReadAsync("a", count: 3).Select(static one => one.Version).ToListAsync());
+        Assert.Equal([4, 5], await Store.ReadAsync("a", 3, 9).Select(static one => one.Version).ToListAsync());
+        Assert.Equal([5], await Store.ReadBackwardsAsync("a", count: 1).Select(static one => one.Version).ToListAsync());
+        Assert.Equal([4, 2, 1], await Store.ReadBackwardsAsync("a", 4, 4).Select(static one => one.Version).ToListAsync());
+        Assert.Empty(await Store.ReadAsync("a", count: 0).ToListAsync());
+        await Assert.ThrowsAsync<ArgumentOutOfRangeException>(() => Store.ReadAsync("a", count: -1).ToListAsync().AsTask());
     }
 
     [Fact]

@@ -1,0 +1,94 @@
+using System.Diagnostics;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using Coterie.Clients.Events;
+
+namespace Coterie.Clients.Tests.Events;
+
+/// <summary>Tests what is stored of an event and how it is read: its type, its former shapes and its metadata.</summary>
+public sealed class EventContentTests(Database database) : EventFixture(database, isLeaderBased: false)
+{
+    private interface IBare;
+
+    [Fact]
+    public async Task An_append_that_would_lose_an_event_is_refused()
+    {
+        await Assert.ThrowsAsync<ArgumentException>(() => Store.AppendAsync("a", [new Paid(1), null!]));
+        await Assert.ThrowsAsync<ArgumentException>(() => Store.AppendAsync("a", [new Paid(1)], id: Guid.Empty));
+        await Assert.ThrowsAsync<ArgumentException>(() => Store.ExecuteAsync("a", Balance, _ => [new Paid(1)], Guid.Empty));
+        await Assert.ThrowsAsync<ArgumentException>(() => AppendAsync<IBare>(new Credit(1)));
+        var error = await Assert.ThrowsAsync<ArgumentException>(() => AppendAsync<Unnamed>(new Credit(1)));
+
+        Assert.Contains("JsonDerivedType(typeof(Credit)", error.Message, StringComparison.Ordinal);
+        Assert.Equal(0, await Store.VersionAsync("a"));
+    }
+
+    [Fact]
+    public async Task Types_that_keep_their_content_need_no_attributes()
+    {
+        await AppendAsync(new Credit(1));
+        await AppendAsync<object>(new Credit(1));
+        await AppendAsync<IReadOnlyList<int>>([1]);
+        Assert.Equal(4, await AppendAsync("#erased"));
+        Assert.Equal("#erased", (await new EventStore<string>(Db, JsonOf<string>()).ReadAsync("a", 4).SingleAsync()).Data);
+    }
+
+    [Fact]
+    public async Task Former_names_and_shapes_are_read_as_the_present_ones()
+    {
+        await AppendJsonAsync("a", """{"$type": "settled", "Amount": 1}""");
+        await AppendJsonAsync("a", """{"$type": "tipped", "Cents": 200}""");
+        await AppendJsonAsync("a", """{"Amount": 3}""");
+        var store = new EventStore<AccountEvent>(Db, AccountJson.Default.AccountEvent)
+        {
+            FormerNames = new Dictionary<string, string> { ["settled"] = "paid", ["tipped"] = "paid" },
+            Upgrade = static (name, json) =>
+            {
+                json["$type"] ??= "paid";
+                if (name == "tipped")
+                {
+                    json["Amount"] = (int)json["Cents"]! / 100;
+                }
+            },
+        };
+        await store.AppendAsync("a", [new Paid(4)]);
+
+        Assert.Equal([1, 2, 3, 4], await store.ReadAsync("a").Select(static one => ((Paid)one.Data).Amount).ToListAsync());
+        var error = await Assert.ThrowsAsync<JsonException>(() => Store.ReadAsync("a", 2).ToListAsync().AsTask());
+        Assert.StartsWith("Version 2 of the stream a ", error.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_table_of_version_0_12_works_and_takes_metadata_after_its_upgrade()
+    {
+        await Db.ExecuteAsync($$"""
+            CREATE TABLE old (stream text, version bigint, append_id uuid, time timestamp, data text, last_version bigint,
+                stream_version bigint STATIC, PRIMARY KEY (stream, version, append_id)) WITH feed = {'shards': 4}
+            """);
+        var store = new EventStore<AccountEvent>(Db, AccountJson.Default.AccountEvent, "old");
+        var metadata = new EventMetadata { CorrelationId = "o", CausationId = "c", Headers = new Dictionary<string, string> { ["By"] = "x" } };
+        using var request = new Activity("request").Start();
+        await store.CreateTableAsync();
+        await store.AppendAsync("a", [new Paid(1), new Paid(2)]);
+        await store.MaskAsync("a", static one => one with { Data = new Paid(0) });
+        await store.ExecuteAsync("a", StoredBalance, _ => [new Paid(4)]);
+        await store.EraseAsync("b");
+        await Assert.ThrowsAsync<InvalidOperationException>(() => store.WriteAsync("a", [new Closed()], metadata: metadata));
+        Assert.Equal(EventMetadata.Empty, (await store.ReadAsync("a", 4).SingleAsync()).Metadata);
+
+        await store.UpgradeTableAsync();
+        await store.UpgradeTableAsync();
+        await store.WriteAsync("a", [new Closed()], metadata: metadata);
+
+        Assert.Equivalent(metadata with { TraceParent = request.Id }, (await store.ReadAsync("a", 5).SingleAsync()).Metadata, strict: true);
+        var large = new EventMetadata { CausationId = new string('x', 8_192) };
+        await Assert.ThrowsAsync<ArgumentException>(() => store.WriteAsync("a", [new Closed()], metadata: large));
+    }
+
+    private Task<long> AppendAsync<T>(T data) => new EventStore<T>(Db, JsonOf<T>()).AppendAsync("a", [data]);
+
+    [JsonDerivedType(typeof(Credit))]
+    private record Unnamed;
+
+    private sealed record Credit(int Amount) : Unnamed, IBare;
+}
