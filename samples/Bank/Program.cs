@@ -12,8 +12,7 @@ await using var cluster = builder.Configuration.GetConnectionString("bank") is n
 builder.Configuration["ConnectionStrings:bank"] ??= cluster!.ConnectionString;
 
 builder.Services.AddCoterie("bank", options => options.Keyspace = "bank").AddSingleton<Accounts>();
-builder.Services.AddSingleton(services =>
-    new EventStore<AccountEvent>(services.GetRequiredService<CoterieClient>(), BankJson.Default.AccountEvent));
+builder.Services.AddCoterieEventStore(BankJson.Default.AccountEvent, table: "events");
 builder.Services.AddCoterieSubscription<AccountEvent, Balances>("balances");
 
 await using var app = builder.Build();
@@ -23,7 +22,13 @@ await app.Services.GetRequiredService<EventStore<AccountEvent>>().CreateTableAsy
 
 app.UseExceptionHandler(new ExceptionHandlerOptions
 {
-    StatusCodeSelector = error => error switch { NotAppliedException => 503, UnknownOutcomeException => 504, _ => 500 },
+    StatusCodeSelector = error => error switch
+    {
+        ArgumentException => 400,
+        NotAppliedException => 503,
+        UnknownOutcomeException => 504,
+        _ => 500,
+    },
     ExceptionHandler = _ => Task.CompletedTask,
 });
 app.MapHealthChecks("/health");
@@ -31,7 +36,7 @@ app.MapPost("/accounts/{account}/deposit", async (Accounts accounts, string acco
     amount > 0 ? Results.Ok(new Receipt(await accounts.DepositAsync(account, amount, id, stop))) : Results.BadRequest());
 app.MapPost("/accounts/{account}/withdraw", async (Accounts accounts, string account, decimal amount, Guid id, CancellationToken stop) =>
     amount > 0 ? Results.Ok(new Receipt(await accounts.WithdrawAsync(account, amount, id, stop))) : Results.BadRequest());
-app.MapGet("/accounts/{account}", (EventStore<AccountEvent> events, string account, CancellationToken stop) =>
+app.MapGet("/accounts/{account}", (IEventStore<AccountEvent> events, string account, CancellationToken stop) =>
     events.ReadAsync(account, from: 1, stop));
 app.MapGet("/balances", (Balances balances, CancellationToken stop) => balances.ReadAsync(stop));
 await app.RunAsync();

@@ -13,7 +13,8 @@ internal sealed class SubscriptionService<T, THandler>(EventSubscription<T> subs
         var handlers = new EventHandlers<T>(
             subscription,
             (stored, stop) => services.InScopeAsync<THandler>(handler => handler.HandleAsync(stored, stop)),
-            subscription.OnMarker ?? ((marker, stop) => services.InScopeAsync<THandler>(handler => handler.HandleMarkerAsync(marker, stop))),
+            subscription.OnMarker
+                ?? ((marker, stop) => services.InScopeAsync<THandler>(handler => handler.HandleMarkerAsync(marker, stop))),
             ResetAsync);
         await subscription.RunWithAsync(handlers, stoppingToken);
     }

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Diagnostics.Metrics;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Coterie.Clients;
@@ -41,6 +42,80 @@ public sealed class SubscriptionServiceTests
 
         async Task<HealthReportEntry> CheckAsync() =>
             (await host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync()).Entries["coterie:subscription:sums"];
+    }
+
+    [Fact]
+    public async Task A_configured_store_is_followed_and_a_hung_reset_or_handler_shows_in_health_and_metrics()
+    {
+        await using var cluster = await PatientCluster.StartAsync(new CoterieClusterOptions { Nodes = 1, InMemory = true, Keyspace = "k" });
+        await cluster.ExecuteScriptAsync("CREATE KEYSPACE k WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 1}");
+        var (handler, often) = (new Hanging(), TimeSpan.FromMilliseconds(25));
+        var builder = Microsoft.Extensions.Hosting.Host.CreateEmptyApplicationBuilder(null);
+        builder.Configuration["ConnectionStrings:db"] = $"{cluster.ConnectionString};Timeout=90;Connection Timeout=60";
+        (builder.Configuration["Sums:Table"], builder.Configuration["Sums:Shards"]) = ("configured", "1");
+        builder.Configuration["Sums:FormerNames:old"] = "new";
+        builder.Services.AddCoterie("db").AddSingleton(handler)
+            .AddCoterieSubscription<int, Hanging>("hangs", (store, name) => new(store, name) { Interval = often, MaxLag = often })
+            .AddCoterieEventStore((JsonTypeInfo<int>)JsonSerializerOptions.Default.GetTypeInfo(typeof(int)), "t").BindConfiguration("Sums");
+        using var host = builder.Build();
+        var events = Assert.IsType<EventStore<int>>(host.Services.GetRequiredService<IEventStore<int>>());
+        Assert.Equal((1, "new"), (events.Shards, events.FormerNames!["old"]));
+        await events.CreateTableAsync();
+        await host.StartAsync();
+
+        await ReportsAsync(HealthStatus.Degraded, "has rebuilt 0% of its streams");
+        handler.Reset.SetResult();
+        await ReportsAsync(HealthStatus.Healthy, "");
+        await events.AppendAsync("a", [1]);
+        await ReportsAsync(HealthStatus.Degraded, "s behind");
+        await Until.TrueAsync("the gauge shows the lag", static () => Task.FromResult(LagSecondsOf("configured") > 0));
+        handler.Handled.SetResult();
+        await ReportsAsync(HealthStatus.Healthy, "");
+
+        await events.EraseAsync("a");
+        await Until.TrueAsync("the handler gets the marker", () => Task.FromResult(handler.Marker is ("a", 2, MarkerKind.Erased)));
+        await host.StopAsync();
+
+        Task ReportsAsync(HealthStatus status, string ending) => Until.TrueAsync($"the check says {status} {ending}", async () =>
+        {
+            var report = await host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync();
+            var entry = report.Entries["coterie:subscription:hangs"];
+            return entry.Status == status && entry.Data.ContainsKey("lagSeconds")
+                && (entry.Description ?? "").EndsWith(ending, StringComparison.Ordinal);
+        });
+    }
+
+    private static double LagSecondsOf(string table)
+    {
+        var seconds = 0.0;
+        using var listener = new MeterListener();
+        listener.InstrumentPublished = static (instrument, own) =>
+        {
+            if (instrument.Name == "coterie.client.feed.lag.seconds")
+            {
+                own.EnableMeasurementEvents(instrument);
+            }
+        };
+        listener.SetMeasurementEventCallback<double>((_, value, tags, _) =>
+            seconds += tags.ToArray().Any(tag => table.Equals(tag.Value)) ? value : 0);
+        listener.Start();
+        listener.RecordObservableInstruments();
+        return seconds;
+    }
+
+    private sealed class Hanging : IEventHandler<int>
+    {
+        public TaskCompletionSource Reset { get; } = new();
+
+        public TaskCompletionSource Handled { get; } = new();
+
+        public StreamMarker? Marker { get; private set; }
+
+        public Task ResetAsync(CancellationToken cancellationToken) => Reset.Task.WaitAsync(cancellationToken);
+
+        public Task HandleAsync(StoredEvent<int> stored, CancellationToken cancellationToken) => Handled.Task.WaitAsync(cancellationToken);
+
+        public Task HandleMarkerAsync(StreamMarker marker, CancellationToken cancellationToken) => Task.FromResult(Marker = marker);
     }
 
     private sealed class Handler(ConcurrentBag<int> refused) : IEventHandler<int>

@@ -224,7 +224,7 @@ public sealed class EventStore<T>(CoterieClient db, JsonTypeInfo<T> json, string
         ArgumentOutOfRangeException.ThrowIfNegative(expectedVersion ?? 0, nameof(expectedVersion));
         if (id == Guid.Empty)
         {
-            throw new ArgumentException("The id is Guid.Empty, so it was probably never set. Give each append its own, or null", nameof(id));
+            throw new ArgumentException("The id is Guid.Empty, so it was probably never set. Give a unique id, or null", nameof(id));
         }
     }
 

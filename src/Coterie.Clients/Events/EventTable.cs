@@ -29,6 +29,10 @@ internal sealed class EventTable(CoterieClient db, CqlName table, RequestOptions
     /// <summary>Adds what a table of version 0.12.0 lacks.</summary>
     public CqlStatement Upgrade => $"ALTER TABLE {table} ADD IF NOT EXISTS event_metadata text";
 
+    /// <summary>Returns the time as the table would store it, in whole milliseconds.</summary>
+    public static DateTimeOffset Now(TimeProvider time) =>
+        DateTimeOffset.FromUnixTimeMilliseconds(time.GetUtcNow().ToUnixTimeMilliseconds());
+
     public static bool LacksMetadata(InvalidRequestException error) =>
         error.Message.Contains("Undefined column name event_metadata", StringComparison.Ordinal);
 
@@ -178,7 +182,7 @@ internal readonly record struct StreamSlice(string Stream, long From, int Count 
 }
 
 /// <summary>What one conditional batch writes to a stream.</summary>
-/// <param name="Time">The same in all attempts of one call, in whole milliseconds.</param>
+/// <param name="Time">The same in all attempts of one call.</param>
 /// <param name="Data">The events or the marker, which take the next versions.</param>
 internal sealed record Append(string Stream, Guid Id, DateTimeOffset Time, IReadOnlyList<string> Data)
 {

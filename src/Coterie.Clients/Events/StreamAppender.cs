@@ -29,11 +29,8 @@ internal sealed class StreamAppender(CoterieClient db, EventTable table, string 
     public static UnknownOutcomeException Unknown(Guid id, Exception cause) =>
         new($"The events may be stored; repeat the call with the id {id}. {cause.Message}", cause);
 
-    public Append Prepare(string stream, Guid? id, IReadOnlyList<string> data) => new(
-        stream,
-        id ?? _environment.NewId(),
-        DateTimeOffset.FromUnixTimeMilliseconds(_environment.Time.GetUtcNow().ToUnixTimeMilliseconds()),
-        data);
+    public Append Prepare(string stream, Guid? id, IReadOnlyList<string> data) =>
+        new(stream, id ?? _environment.NewId(), EventTable.Now(_environment.Time), data);
 
     public void NoteTableUpgraded() => _lackedColumn = false;
 

@@ -18,7 +18,8 @@ internal sealed class StreamMasking<T>(EventStore<T> store, string stream, Func<
         var version = last;
         while (_done < last)
         {
-            version = await store.Appender.InTurnAsync(stream, repeats: true, turn => StepAsync(turn, cancellationToken), cancellationToken);
+            version = await store.Appender.InTurnAsync(
+                stream, repeats: true, turn => StepAsync(turn, cancellationToken), cancellationToken);
         }
 
         return version;

@@ -12,9 +12,7 @@ internal sealed class SubscriptionRun<T>(EventSubscription<T> subscription, Even
     private readonly FeedReader<EventRow> _feed = subscription.Store.Feed;
     private readonly SubscriptionTables _tables = subscription.Tables;
     private readonly ILogger _log = subscription.Db.Runner.Topology.Log;
-
-    /// <summary>When the run began, in whole milliseconds like the times of events.</summary>
-    private readonly DateTimeOffset _began = DateTimeOffset.FromUnixTimeMilliseconds(subscription.Time.GetUtcNow().ToUnixTimeMilliseconds());
+    private readonly DateTimeOffset _began = EventTable.Now(subscription.Time);
 
     /// <summary>Continues the unfinished rebuild, or begins one. Returns the numbers from which to follow the feed.</summary>
     public async Task<IReadOnlyList<long>> RebuildAsync(Guid tableId, CancellationToken stop)

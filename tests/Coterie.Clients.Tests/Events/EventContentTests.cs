@@ -66,7 +66,8 @@ public sealed class EventContentTests(Database database) : EventFixture(database
                 stream_version bigint STATIC, PRIMARY KEY (stream, version, append_id)) WITH feed = {'shards': 4}
             """);
         var store = new EventStore<AccountEvent>(Db, AccountJson.Default.AccountEvent, "old");
-        var metadata = new EventMetadata { CorrelationId = "o", CausationId = "c", Headers = new Dictionary<string, string> { ["By"] = "x" } };
+        var headers = new Dictionary<string, string> { ["By"] = "x" };
+        var metadata = new EventMetadata { CorrelationId = "o", CausationId = "c", Headers = headers };
         using var request = new Activity("request").Start();
         await store.CreateTableAsync();
         await store.AppendAsync("a", [new Paid(1), new Paid(2)]);

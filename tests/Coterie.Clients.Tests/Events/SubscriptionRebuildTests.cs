@@ -48,7 +48,8 @@ public sealed class SubscriptionRebuildTests(Database database) : SubscriptionFi
     {
         await InterruptRebuildAsync();
         var (table, newest) = (await Store.Feed.KnownTableIdAsync(Stop), (await Store.Feed.ShardsAsync())[0].Newest);
-        await Db.ExecuteAsync($"UPDATE feed_leases SET checkpoint = {newest} WHERE processor = 's' AND table_id = {table} AND shard = 0 IF EXISTS");
+        await Db.ExecuteAsync(
+            $"UPDATE feed_leases SET checkpoint = {newest} WHERE processor = 's' AND table_id = {table} AND shard = 0 IF EXISTS");
 
         await StartAsync();
         await UntilRebuiltAsync();

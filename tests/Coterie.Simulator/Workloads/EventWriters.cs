@@ -53,7 +53,8 @@ internal sealed class EventWriters(SimulatedCluster cluster, Random random, Even
         {
             var events = await store.ReadAsync(stream).ToListAsync();
             var (totals, _) = await store.LoadAsync(stream, Summed);
-            Expect(totals == new Totals(events.Count, events.Sum(static one => one.Data)), $"the snapshot of {stream} differs from its events");
+            var folded = new Totals(events.Count, events.Sum(static one => one.Data));
+            Expect(totals == folded, $"the snapshot of {stream} differs from its events");
             Expect(!_erasures.GetValueOrDefault(stream), $"{stream} can be read after its erasure");
             return events;
         }
