@@ -41,6 +41,7 @@ internal static class Commands
         TakeOverCommand.Create(),
         RepairCommand.Create(),
         ResetFloorsCommand.Create(),
+        CompactCommand.Create(),
         SnapshotCommand.Create(),
         DeclareRollbackCommand.Create(),
         UndropCommand.Create(),

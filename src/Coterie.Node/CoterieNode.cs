@@ -171,6 +171,9 @@ public sealed class CoterieNode : IAsyncDisposable
     /// <summary>The status of each Raft group that this node is a member of.</summary>
     public IReadOnlyList<GroupStatus> Groups => _replica?.Groups.Status() ?? [];
 
+    /// <inheritdoc cref="GroupMembers.TryDropLogsAsync"/>
+    public async Task<bool> TryDropRaftLogsAsync(TimeSpan timeout) => IsServing && await _replica!.Groups.TryDropLogsAsync(timeout);
+
     /// <summary>The tables whose copies this node has found to differ among a Raft group's members.</summary>
     public IReadOnlyList<string> DifferingIn(GroupId group) => _replica?.AntiEntropy.Groups?.DifferingIn(group) ?? [];
 

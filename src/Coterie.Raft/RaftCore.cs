@@ -206,6 +206,10 @@ public sealed class RaftCore
     /// </summary>
     public bool IsCaughtUp(int member) => _leadership?.IsCaughtUp(member) ?? false;
 
+    /// <summary>True if this member leads, and another member may still need the entry.</summary>
+    public bool IsNeededByFollower(long index) =>
+        _leadership?.MembersWith(index) is { } holders && Log.Membership.Everyone.Any(member => (holders >> member & 1) == 0);
+
     /// <summary>True if this member leads, and the entry is on a majority of the voters that would remain without the given one.</summary>
     public bool IsOnMajorityWithout(int member, long index) =>
         _leadership is { } leadership && Log.Membership.With(member, MemberRole.None).IsMajority(leadership.MembersWith(index));

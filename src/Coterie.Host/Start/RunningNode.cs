@@ -179,6 +179,7 @@ internal sealed partial class RunningNode : IAsyncDisposable
             _scrubber = new Scrubber(files, directory, options.ScrubInterval, options.ScrubBytesPerSecond, time, logging.CreateLogger<Scrubber>());
             new SnapshotRoutes(files).AddTo(routes, jobs);
             jobs.Add(RollbackDeclaration.Path, new AdminJob { Begin = new RollbackDeclaration(_node, directory.StorePath).DeclareAsync });
+            new CompactionJobs(_node, files).AddTo(jobs);
             new BackupRoutes(_node, _runs).AddTo(jobs);
             new RestoreRoutes(_node, _runs).AddTo(jobs);
             new TransferRoutes(_node, _runs).AddTo(jobs);

@@ -219,6 +219,29 @@ internal sealed class GroupMember : IAsyncDisposable
         SendOutput();
     }
 
+    /// <summary>
+    /// Drops the log up to the index, however small it is. Returns false if that is not possible now. A leader refuses until every member
+    /// has those entries, since one that lacks them would have to fetch all rows.
+    /// </summary>
+    public async Task<bool> TryDropLogAsync(long index)
+    {
+        LogShortening? write = null;
+        using (_context.Gate.Enter())
+        {
+            // Another leader may have cut off the end of the log.
+            var log = _context.Core.Log;
+            index = Math.Min(index, log.LastIndex);
+            if (!_context.IsStopped && !_context.NeedsRows && !_context.Core.IsNeededByFollower(index))
+            {
+                _context.WriteIds.Follow();
+                write = LogShortening.TryBegin(
+                    log, index, State.SweepPermits.Permit(), _context.Stamps.Greatest, _context.Store, _context.Parts);
+            }
+        }
+
+        return write is not null && await write.Done == WriteResult.Durable;
+    }
+
     public void Suspect(NodeId node)
     {
         using (_context.Gate.Enter())

@@ -109,6 +109,26 @@ public sealed class GroupMembers : ILeaderView, IAsyncDisposable
         }
     }
 
+    /// <summary>Removes all present entries from this node's Raft logs, once they are applied. Returns false at the timeout.</summary>
+    public async Task<bool> TryDropLogsAsync(TimeSpan timeout)
+    {
+        var began = _parts.Time.GetTimestamp();
+        foreach (var (member, last) in _members.Values.Select(static member => (member, member.Copy.Last.Index)).ToList())
+        {
+            while (last > 0 && !await member.TryDropLogAsync(last))
+            {
+                if (_stopping.IsCancellationRequested || _parts.Time.GetElapsedTime(began) >= timeout)
+                {
+                    return false;
+                }
+
+                await Task.Delay(_parts.Options.Tick, _parts.Time);
+            }
+        }
+
+        return true;
+    }
+
     /// <summary>Returns the state of this node's Raft replicas, and the metadata epoch that they reflect (zero before startup).</summary>
     internal (Epoch Epoch, ImmutableArray<GroupCopy> Copies) Copies()
     {

@@ -207,6 +207,13 @@ public sealed partial class RocksEngine : IStorageEngine
     /// <exception cref="StorageFailedException">The snapshot could not be removed.</exception>
     public Task<bool> ClearSnapshotAsync(string name) => RunAsync(() => _snapshots.Clear(name));
 
+    /// <summary>Rewrites all files, so that none keeps a value that was deleted or replaced before. Reads and writes continue.</summary>
+    /// <param name="patience">How long to wait for reads that still use the old data.</param>
+    /// <returns>Why old data may be left; null on success.</returns>
+    public Task<string?> CompactAsync(TimeSpan patience) => RunAsync(() => _writer.HasFailed
+        ? "the store has failed"
+        : Flush() ?? new FullCompaction(_db, Opened, _options.Path, patience, () => Volatile.Read(ref _disposed) != 0).Run());
+
     public long ApproximateBytes()
     {
         Enter();

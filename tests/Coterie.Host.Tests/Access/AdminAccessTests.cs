@@ -44,6 +44,7 @@ public sealed class AdminAccessTests(GuardedNode guarded) : IClassFixture<Guarde
         ("POST", "/shrink", AdminNeed.Operating, "root"),
         ("POST", "/remove", AdminNeed.Operating, "root"),
         ("POST", "/reset-floors", AdminNeed.Operating, "root"),
+        ("POST", "/compact", AdminNeed.Operating, "root"),
         ("POST", "/recover", AdminNeed.Operating, "root"),
         ("POST", "/take-over", AdminNeed.Operating, "root"),
         ("POST", "/declare-rollback", AdminNeed.Operating, "root"),

@@ -61,6 +61,44 @@ public sealed class GroupMemberTests
     }
 
     [Fact]
+    public async Task A_log_is_dropped_on_request_only_when_no_member_needs_it_and_the_disk_has_recorded_that()
+    {
+        var group = new TestGroup(3);
+        var leader = group.Elect();
+        group.Tick(5);
+        var behind = Enumerable.Range(0, 3).Select(index => group[index]).First(member => !ReferenceEquals(member, leader));
+        behind.RefusesLog = true;
+        leader.Write(First);
+        group.Tick(3);
+        Assert.Equal(1, leader.Rows);
+        Assert.False(await DropAsync(leader));
+        Assert.False(await DropAsync(behind));
+
+        behind.RefusesLog = false;
+        group.Tick(5);
+        leader.IsFull = true;
+        Assert.False(await DropAsync(leader));
+        leader.IsFull = false;
+        for (var index = 0; index < 3; index++)
+        {
+            Assert.True(await DropAsync(group[index]));
+            group[index] = group[index].Restarted();
+            Assert.Equal(0, group[index].Status.LogBytes);
+        }
+
+        group.Elect().Write(Second);
+        group.Tick(5);
+        Assert.All(Enumerable.Range(0, 3), index => Assert.Equal(2, group[index].Rows));
+
+        Task<bool> DropAsync(TestMember member)
+        {
+            var dropping = member.Member.TryDropLogAsync(long.MaxValue);
+            group.Settle();
+            return dropping;
+        }
+    }
+
+    [Fact]
     public void A_message_with_a_member_id_other_than_the_senders_is_rejected()
     {
         var group = new TestGroup(3);

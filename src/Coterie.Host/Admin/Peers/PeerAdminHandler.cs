@@ -21,7 +21,7 @@ internal sealed partial class PeerAdminHandler(ILogger logger) : IRequestHandler
     private static readonly string[] Allowed =
     [
         "/accept-loss", "/api/history", NewConnectionsReport.Path, "/api/partitions", "/api/ring", "/api/snapshots", "/api/status",
-        .. NodeBackups.StepPaths, "/declare-rollback", "/metrics", "/repair", "/snapshot", "/snapshot/clear",
+        .. NodeBackups.StepPaths, "/compact", "/declare-rollback", "/metrics", "/repair", "/snapshot", "/snapshot/clear",
     ];
 
     private readonly SemaphoreSlim _permits = new(AtOnceMax);
@@ -30,6 +30,7 @@ internal sealed partial class PeerAdminHandler(ILogger logger) : IRequestHandler
     public static string AllowedText { get; } = string.Join(' ', Allowed);
 
     public static bool Allows(string path) => Allowed.Contains(path, StringComparer.Ordinal)
+        || path.StartsWith("/compact/", StringComparison.Ordinal)
         || path.StartsWith("/repair/", StringComparison.Ordinal) || path.StartsWith(PartJobs.PartPath + "/", StringComparison.Ordinal);
 
     public void Open(AdminEndpoints service) => _service = service;
