@@ -85,6 +85,9 @@ public sealed class CoterieCluster : IAsyncDisposable
     /// <summary>The clock by which values expire. Move it forward, and TTLs run out at once.</summary>
     public CoterieClock Clock { get; } = new();
 
+    /// <summary>The temporary directory with the nodes' data; null if the cluster was given a persistent one.</summary>
+    internal string? ScratchPath => _scratch?.Path;
+
     /// <summary>Starts a cluster of one data centre. Completes when every node serves clients and sees all others.</summary>
     /// <param name="nodes">The number of nodes.</param>
     /// <param name="cancellationToken">Cancels the start and cleans up.</param>
