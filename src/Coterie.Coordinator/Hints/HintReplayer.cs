@@ -20,6 +20,9 @@ public sealed class HintReplayer : BackgroundLoop
     /// <summary>Bounds the memory for chunks.</summary>
     private const int TargetsAtOnceMax = 16;
 
+    /// <summary>Enough for a whole chunk with many replicas. A copy that is not remembered may be stored again.</summary>
+    private const int RememberedCopiesMax = 32 * Limits.HintChunkCountMax;
+
     private static readonly TimeSpan ReplyTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan StoreTimeout = TimeSpan.FromSeconds(30);
 
@@ -193,18 +196,17 @@ public sealed class HintReplayer : BackgroundLoop
         }
 
         var placed = _cluster.Maps.Metadata.Epoch;
-        var (hints, mutations, routes) = Examine(target, chunk, progress.Passed);
+        var (hints, mutations, routes) = Examine(target, chunk);
         var overlap = _cluster.Distances.Overlap(_cluster.Self, target);
         var (taken, bytesToSources) = await SendToSourcesAsync(mutations, routes, placed, progress.Core.Window * overlap);
 
         // Go on with the hints before the first failure. Under overload, a whole chunk might never succeed.
-        hints = hints[..await ForwardAsync(mutations, routes[..taken])];
+        hints = hints[..await ForwardAsync(hints, mutations, routes[..taken], placed, progress)];
         if (hints.Length == 0)
         {
             return (ChunkEnd.Troubled, bytesToSources);
         }
 
-        progress.Passed = progress.Passed.With(new(placed, progress.From, hints[^1].Sequence + 1));
         progress.Core.Begin(hints, overlap);
         var operation = new ReplayOperation(_cluster.Messenger, target, placed, progress.Core, mutations, _hints.Counters, ReplyTimeout);
         await operation.RunAsync();
@@ -256,15 +258,23 @@ public sealed class HintReplayer : BackgroundLoop
 
     /// <summary>Copies hints for moved or moving rows to the new replicas before deletion: at ANY, a hint may be the only copy.</summary>
     /// <returns>The number of hints before the first that could not be copied.</returns>
-    private async Task<int> ForwardAsync(ReadOnlyMemory<byte>[] mutations, HintRoute?[] routes)
+    private async Task<int> ForwardAsync(
+        ReplayHint[] hints, ReadOnlyMemory<byte>[] mutations, HintRoute?[] routes, Epoch placed, Progress progress)
     {
+        progress.Copies.RemoveWhere(copy => copy.Placed != placed);
         for (var i = 0; i < routes.Length; i++)
         {
             foreach (var replica in routes[i]?.Copies ?? [])
             {
-                if (!await AwaitedHint.StoreAsync(_hints, replica, mutations[i]))
+                var copy = (placed, hints[i].Sequence, replica);
+                if (!progress.Copies.Contains(copy) && !await AwaitedHint.StoreAsync(_hints, replica, mutations[i]))
                 {
                     return i;
+                }
+
+                if (progress.Copies.Count < RememberedCopiesMax)
+                {
+                    progress.Copies.Add(copy);
                 }
             }
         }
@@ -273,9 +283,7 @@ public sealed class HintReplayer : BackgroundLoop
     }
 
     /// <summary>Decodes a chunk. Marks hints to be dropped if they are damaged or too old, their table is gone, or the row moved.</summary>
-    /// <param name="passed">The hints that need no route.</param>
-    private (ReplayHint[] Hints, ReadOnlyMemory<byte>[] Mutations, HintRoute?[] Routes) Examine(
-        NodeId target, HintChunk chunk, PassedHints passed)
+    private (ReplayHint[] Hints, ReadOnlyMemory<byte>[] Mutations, HintRoute?[] Routes) Examine(NodeId target, HintChunk chunk)
     {
         var hints = new ReplayHint[chunk.Hints.Count];
         var mutations = new ReadOnlyMemory<byte>[hints.Length];
@@ -303,9 +311,7 @@ public sealed class HintReplayer : BackgroundLoop
             }
 
             hints[i] = new ReplayHint(stored.Sequence, HintKey.HintBytes + stored.Record.Length, formed, drop);
-
-            // The epoch is read after the route, so that a route of a newer epoch is never left out.
-            routes[i] = passed.Contains(_cluster.Maps.Metadata.Epoch, stored.Sequence) ? null : route;
+            routes[i] = route;
         }
 
         return (hints, mutations, routes);
@@ -340,6 +346,7 @@ public sealed class HintReplayer : BackgroundLoop
         }
 
         progress.From = end.UpTo + 1;
+        progress.Copies.RemoveWhere(copy => copy.Sequence <= end.UpTo);
         _hints.RecordDeleted(target, end.Count, end.Bytes, end.OldestLeft);
         return true;
     }
@@ -407,7 +414,11 @@ public sealed class HintReplayer : BackgroundLoop
         /// <summary>Where the next pass begins; null unless a hint was deferred in this one.</summary>
         public ulong? KeptFrom { get; set; }
 
-        public PassedHints Passed { get; set; }
+        /// <summary>
+        /// The stored copies of hints that are not deleted yet. A repeated chunk leaves them out, or an overloaded node would store hints
+        /// faster than it deletes them.
+        /// </summary>
+        public HashSet<(Epoch Placed, ulong Sequence, NodeId Replica)> Copies { get; } = [];
 
         /// <summary>The outcome of the last chunk.</summary>
         public ChunkEnd End { get; set; }

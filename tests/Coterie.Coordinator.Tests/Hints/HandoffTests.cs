@@ -2,6 +2,7 @@ using Coterie.Cluster.Transport;
 using Coterie.Coordinator.Hints;
 using Coterie.Model.Consistency;
 using Coterie.Model.Keys;
+using Coterie.Model.Mutations;
 using Coterie.Storage;
 using Coterie.Storage.Writer;
 using static Coterie.Coordinator.Tests.TestRows;
@@ -61,7 +62,9 @@ public sealed class HandoffTests
     {
         var cluster = new TestCluster(hints: Ages with { BytesPerTargetMax = 2_000 });
         cluster.Troubles[1] = Trouble.Dead;
-        var mutation = TestCluster.Mutation("a", (RowKey(1), Value(10, "x")));
+        cluster.Leave(2);
+        var mutation = Enumerable.Range(0, 100).Select(static key => TestCluster.Mutation($"{key}", (RowKey(1), Value(10, "x"))))
+            .First(one => cluster.Maps.For("ks")!.LookupForWrite(new MutationReader(one).Token).Nodes[0] == TestReplicas.Node(0));
         Assert.True(await AwaitedHint.StoreAsync(cluster.Hints, TestReplicas.Node(1), mutation));
         var stored = 0;
         while (await AwaitedHint.StoreAsync(cluster.Hints, TestReplicas.Node(2), mutation))
@@ -69,13 +72,16 @@ public sealed class HandoffTests
             stored++;
         }
 
-        cluster.Leave(2);
         await using var replayer = cluster.CreateReplayer();
         replayer.Start(cluster.Time, static error => Assert.Fail(error.ToString()));
 
         // Node 1 has room for all but one.
         await UntilAsync(cluster, () => CountFor(2) == 1);
         Assert.Equal(stored, CountFor(1));
+
+        // The last hint is tried again and again, but node 0, its first replica, gets only one copy of it.
+        await UntilAsync(cluster, () => cluster.HintCounters.Dropped(HintDrop.Full) >= 10);
+        Assert.Equal(3 * stored, cluster.HintCounters.Stored.Value);
 
         long CountFor(int node) => cluster.Hints.Waiting().FirstOrDefault(one => one.Target == TestReplicas.Node(node)).Count;
     }

@@ -21,6 +21,7 @@ namespace Coterie.Coordinator.Tests.Searches.Leaves;
 /// <item>Any request can fail, and any node can seem down or pause for any time. Only a node that is told to leave crashes.</item>
 /// <item>A request takes effect before its reply or not at all. A late one would only add a copy.</item>
 /// <item>A store's write is atomic and durable. Each loop handles one item at a time, and a replay asks the replicas in turn.</item>
+/// <item>A repeated replay stores its copies again. The replayer leaves out those that it has stored in the same epoch.</item>
 /// <item>A batch is whole if none of its rows is lost. So the model follows one row, and the others can only make a replay fail.</item>
 /// <item>A move has one comparison, in the joint step, and neither goes back nor holds ranges back. There is no other repair.</item>
 /// <item>A node that is kept after it has given up its ranges gets them back only in the scenes that say so.</item>
