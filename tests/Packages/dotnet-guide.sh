@@ -67,22 +67,33 @@ test -z "$(find guide/bin -name '*.so' -o -name 'Coterie.*.dll' ! -name 'Coterie
 code "$guide/aspnet-core.md" csharp 1 | project web Microsoft.NET.Sdk.Web Coterie.AspNetCore
 dotnet build web --verbosity quiet
 web/bin/Debug/net10.0/web --urls http://127.0.91.1:5080 --ConnectionStrings:shop='Contact Points=127.0.91.1;Default Keyspace=guide' >web.log &
-trap 'kill $!' EXIT
+trap 'jobs -p | xargs kill' EXIT
 within 60 curl --silent --fail --noproxy '*' http://127.0.91.1:5080/health
 prints '[]' curl --silent --fail --noproxy '*' http://127.0.91.1:5080/orders/nobody
 
 events="$root/docs/guide/events"
-{
-    code "$events.md" csharp 1
-    code "$events/subscriptions.md" csharp 1
-    code "$events.md" csharp 2
-} | project events Microsoft.NET.Sdk Coterie.Clients
-handled=$'withdrew from 15, now at version 3\nhandled up to version 3'
-prints "$handled" dotnet run --project events
+csharp_of "$events.md" | project events Microsoft.NET.Sdk Coterie.Clients
+prints 'withdrew from 15, now at version 3' dotnet run --project events
+[[ ${COTERIE_TIER:-} == long ]] || exit 0
 
-if [[ ${COTERIE_TIER:-} == long ]]; then
-    dotnet publish events -p:PublishAot=true -p:TrimmerSingleWarn=false --output native --verbosity quiet
-    prints "$handled" native/events
-    dotnet publish guide -p:PublishAot=true -p:TrimmerSingleWarn=false --output native --verbosity quiet
-    prints "$expected" native/guide
-fi
+publish() { dotnet publish "$1" -p:PublishAot=true -p:TrimmerSingleWarn=false --output native --verbosity quiet; }
+
+publish guide
+prints "$expected" native/guide
+
+# Each of these pages is a program, followed by its output.
+for page in commands changing erasure metadata subscriptions; do
+    csharp_of "$events/$page.md" | project "$page" Microsoft.NET.Sdk Coterie.Clients
+    publish "$page"
+    timeout 300 "native/$page" | diff - <(code "$events/$page.md" text 1)
+done
+
+csharp_of "$events/aspnet-core.md" | project ledger Microsoft.NET.Sdk.Web Coterie.AspNetCore
+publish ledger
+native/ledger --urls http://127.0.91.1:5081 --ConnectionStrings:ledger='Contact Points=127.0.91.1;Default Keyspace=ledger' \
+    --Payments:Table=configured >ledger.log &
+within 60 prints Healthy curl --silent --noproxy '*' http://127.0.91.1:5081/health
+deposit='http://127.0.91.1:5081/accounts/ann/deposit?amount=7&id=7d444840-9dc0-41d1-b245-5ffdce74fad2'
+prints 'version 1' curl --silent --noproxy '*' --request POST "$deposit"
+within 60 grep 'A receipt over 7 for ann' ledger.log
+prints ann tool/coterie cql --contact 127.0.91.1 -e 'SELECT DISTINCT stream FROM ledger.configured'
