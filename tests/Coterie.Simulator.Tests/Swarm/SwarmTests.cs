@@ -1,3 +1,4 @@
+using Coterie.Simulator.Faults;
 using Coterie.Simulator.Swarm;
 using Coterie.Simulator.Tests.Runs;
 
@@ -35,6 +36,7 @@ public sealed class SwarmTests
         60,
         [
             .. MetadataUse.All.Except(Excused.Keys),
+            .. Enum.GetValues<FaultKind>().Select(static kind => $"injected: {kind}"),
             "old store set aside", "stored data has filled a disk", "a backup was restored", "dropped table restored", "fault: downgraded",
         ]);
 

@@ -155,6 +155,7 @@ public sealed record SwarmRun : ClusterRun
             injected.Add(FaultKind.TakeOver);
         }
 
+        injected.ForEach(kind => cluster.Probes.Hit($"injected: {kind}"));
         var met = Check(cluster, workloads.FindAll(workload => !early.Contains(workload)), report);
         report.Pairs = [.. report.Pairs.Union(Pair.Of(met, injected, plan.Layouts))];
         use.Observe();
