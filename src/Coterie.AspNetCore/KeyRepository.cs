@@ -9,7 +9,8 @@ namespace Coterie.AspNetCore;
 /// <remarks>
 /// Instances that start together each find no usable key, and create one. An instance reads the ring again only once a day, so it would not
 /// know the others' keys. Each element is therefore inserted at the next free position with a conditional write. If two keys for immediate
-/// use compete for a position, the one that loses is dropped.
+/// use compete for a position, the one that loses is dropped if the framework created it by itself. A key that the
+/// application asked for is always stored, or the call fails.
 /// </remarks>
 internal sealed class KeyRepository(CoterieClient db, CqlName table, string ring) : IXmlRepository
 {
@@ -39,11 +40,12 @@ internal sealed class KeyRepository(CoterieClient db, CqlName table, string ring
     {
         lock (_lock)
         {
+            var isAutomatic = AutomaticKeyManager.IsCreating;
             try
             {
-                StoreAsync(element).GetAwaiter().GetResult();
+                StoreAsync(element, mayLose: isAutomatic && IsImmediateKey(element)).GetAwaiter().GetResult();
             }
-            catch (CoterieException e) when (e.IsOutage() && element.Name == "key" && !IsImmediateKey(element))
+            catch (CoterieException e) when (e.IsOutage() && isAutomatic && !IsImmediateKey(element))
             {
                 // Ignore an outage while a future key is stored: an error would leave a starting instance without the current key too. The
                 // framework creates the future key again later.
@@ -75,7 +77,7 @@ internal sealed class KeyRepository(CoterieClient db, CqlName table, string ring
         }
     }
 
-    private async Task StoreAsync(XElement element)
+    private async Task StoreAsync(XElement element, bool mayLose)
     {
         if (!_hasRead)
         {
@@ -88,7 +90,7 @@ internal sealed class KeyRepository(CoterieClient db, CqlName table, string ring
             CqlStatement insert = $"INSERT INTO {table} (ring, position, xml) VALUES ({ring}, {position}, {xml}) IF NOT EXISTS";
             var result = await db.ExecuteIfAsync<Row>(insert, Claim).ConfigureAwait(false);
             var stored = _known[position] = result.Applied ? xml : result.Current!.Xml;
-            if (stored == xml || (IsImmediateKey(element) && IsImmediateKey(XElement.Parse(stored))))
+            if (stored == xml || (mayLose && IsImmediateKey(XElement.Parse(stored))))
             {
                 return;
             }
