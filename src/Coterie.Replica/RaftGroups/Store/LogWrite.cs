@@ -23,7 +23,8 @@ internal sealed class LogWrite(GroupStore store, RaftWrite write, IReadOnlyList<
 
 /// <summary>Compacts the Raft log on disk by deleting its oldest entries. If this write fails, the next one covers it.</summary>
 /// <param name="applied">The applied index and timestamp, which cover all dropped entries.</param>
-internal sealed class LogShortening(GroupStore store, LogPosition before, Membership membership, long stamp, SweepPermit applied) : AwaitedWrite
+internal sealed class LogShortening(GroupStore store, LogPosition before, Membership membership, long stamp, SweepPermit applied)
+    : AwaitedWrite
 {
     public override int Bytes => 64;
 
