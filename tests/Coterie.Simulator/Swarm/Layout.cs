@@ -38,4 +38,7 @@ public enum Layout : byte
 
     /// <summary>Each link between two nodes carries 200 kB per second.</summary>
     NarrowLinks,
+
+    /// <summary>An operator compacts a node every few seconds.</summary>
+    Compacted,
 }

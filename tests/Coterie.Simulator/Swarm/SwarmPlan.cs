@@ -38,6 +38,7 @@ public sealed class SwarmPlan
         AddByChance(Layout.FarApart, Datacenters > 1 ? 0.5 : 0);
         ChoosePast(hasPast);
         ChooseLimits();
+        AddByChance(Layout.Compacted, 0.3);
         _traits.RemoveAll((without ?? []).Contains);
     }
 

@@ -113,6 +113,11 @@ public sealed record SwarmRun : ClusterRun
         var random = cluster.Simulation.RandomStream("swarm");
         var features = new Features(plan, random, Backups);
         var workloads = plan.Features.SelectMany(features.Of).ToList().ConvertAll(placed => Start(cluster, plan, placed));
+        if (plan.Has(Layout.Compacted))
+        {
+            Compactions.RunUntil(cluster, cluster.Simulation.RandomStream("compactions"), cluster.Simulation.Now + Span);
+        }
+
         faults.RunFor(Span);
         faults.HealAll();
         if (plan.Has(FaultKind.Upgrade) && random.Chance(0.7))
