@@ -36,8 +36,8 @@ public sealed class BatchCoordinator(ClusterContext cluster, IWriteCoordinator w
         var holders = new List<NodeId>();
         if (!await StoreAsync(id, requests, holders, timeout))
         {
+            // Any stored copy stays. Its replay may begin before a deletion arrives, and could then not be repeated.
             hints.Counters.BatchesRefused.Increment();
-            Forget(id, holders, timeout);
             return new BatchOutcome(false, []);
         }
 

@@ -47,8 +47,29 @@ public sealed class BatchTests
         var outcome = await cluster.CreateBatches(new TestIds()).WriteAsync(Two(cluster, ConsistencyLevel.One), Timeout);
         Assert.False(outcome.Stored);
         Assert.DoesNotContain(cluster.Sent, sent => sent.Verb == Verb.Mutate);
-        Assert.Equal([0, 0, 0], Kept(cluster));
+        Assert.Equal([1, 0, 0], Kept(cluster));
         Assert.Equal(1, cluster.HintCounters.BatchesRefused.Value);
+    }
+
+    /// <summary>A coordinator that was paused learns only after the replay has begun that no second node has stored the batch.</summary>
+    [Fact]
+    public async Task A_batch_whose_replay_has_begun_is_finished_although_its_coordinator_gives_up()
+    {
+        var cluster = new TestCluster("aa", hints: Ages with { Window = TimeSpan.Zero });
+        cluster.Troubles[1] = Trouble.Silent;
+        var writing = cluster.CreateBatches(new TestIds()).WriteAsync(Two(cluster, ConsistencyLevel.One), Timeout);
+        cluster.Troubles[1] = Trouble.Overloaded;
+        await using var replayer = cluster.CreateBatchReplayer(0);
+        replayer.Start(cluster.Time, static error => Assert.Fail(error.ToString()));
+        await HandoffTests.UntilAsync(cluster, () => cluster.HintCounters.Dropped(HintDrop.Off) >= 2);
+
+        cluster.Release();
+        Assert.False((await writing).Stored);
+        cluster.Troubles[1] = Trouble.None;
+
+        await HandoffTests.UntilAsync(cluster, () => cluster.HintCounters.BatchesReplayed.Value > 0);
+        Assert.NotNull(cluster.Look(1, "a"));
+        Assert.NotNull(cluster.Look(1, "b"));
     }
 
     [Fact]
