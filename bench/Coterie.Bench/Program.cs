@@ -133,6 +133,9 @@ switch (args.FirstOrDefault())
     case "appends":
         await AppendsCase.RunAsync();
         break;
+    case "streams":
+        await StreamsCase.RunAsync(number ?? 100_000);
+        break;
     case "feed":
         await FeedCase.RunAsync(Math.Max(1, number ?? 2));
         break;
@@ -150,7 +153,7 @@ switch (args.FirstOrDefault())
             "cases: marks [PAIRS], survey, drift [ROWS], drift-one-partition [ROWS], refill [ROWS], join [ROWS], grow [ROWS], "
             + "restore [ROWS], ingest [ROWS], scale [ROWS], "
             + "steady [SECONDS], handoff [WRITES], idle [SECONDS], conditional [SECONDS [KIND ...]], sweep [ROWS], keeper [ROWS], "
-            + "anti-entropy [ROWS], expiry [ROWS [text] [away]], upload [ROWS], regions [ROWS], appends, "
+            + "anti-entropy [ROWS], expiry [ROWS [text] [away]], upload [ROWS], regions [ROWS], appends, streams [EVENTS], "
             + "compression [ROWS [random]], background [ROWS], machines [NODES], release [ROUNDS [KIND ...]], "
             + "count [ROWS], memory [ROWS], index [ROWS], size, values, disk [ROWS], day [MINUTES], events [MINUTES], tls [SECONDS], dynamodb [SECONDS], "
             + "test-cluster [CLUSTERS], allocation, client [ROWS], messages, connections, rest, stop, failover, carts, feed [SECONDS], serial [ROWS], overload [SECONDS]");
