@@ -7,7 +7,7 @@ namespace Coterie.Clients.Feeds;
 /// <summary>Holds the cursor of one shard, and decides when to read the shard again.</summary>
 internal sealed class ShardPoller<[DynamicallyAccessedMembers(TypeShape.Members)] T>(FeedReader<T> feed, int shard, long? after, Guid? tableId)
 {
-    private const double PauseMillisecondsMin = 10;
+    private const double PauseMillisecondsMin = 20;
     private const double PauseMillisecondsMax = 200;
     private const int PollsOfTableCheck = 20;
 
@@ -24,7 +24,7 @@ internal sealed class ShardPoller<[DynamicallyAccessedMembers(TypeShape.Members)
         {
             if (!_readsAtOnce)
             {
-                // The shortest pause applies for a second after a record, and the longest after twenty.
+                // The shortest pause applies for two seconds after a record, and the longest after twenty.
                 var pause = Math.Clamp(time.GetElapsedTime(began).TotalMilliseconds / 100, PauseMillisecondsMin, PauseMillisecondsMax);
                 await Task.Delay(TimeSpan.FromMilliseconds(pause), time, cancellationToken);
             }
