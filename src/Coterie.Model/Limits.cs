@@ -284,6 +284,9 @@ public static class Limits
     /// <summary>Bytes of large requests (1 MB or more), or of their responses, that a node processes at a time; the others wait.</summary>
     public const long CqlLargeBytesAtOnceMax = 16L * 1024 * 1024;
 
+    /// <summary>The part of those bytes that may be conditional writes, which replicas store and send several times.</summary>
+    public const long CqlLargeConditionalBytesAtOnceMax = 4L * 1024 * 1024;
+
     /// <summary>Bytes of one CQL response. The protocol's own limit is 256 MB.</summary>
     public const int CqlResponseBytesMax = 128 * 1024 * 1024;
 

@@ -1,10 +1,10 @@
+using Coterie.Model.Time;
+
 namespace Coterie.Server;
 
 /// <summary>How long requests may take, from the frame's arrival to the answer.</summary>
 public sealed record RequestTimeouts
 {
-    private static readonly TimeSpan PerMegabyte = TimeSpan.FromMilliseconds(500);
-
     /// <summary>The longest that a coordinator waits for a write.</summary>
     public TimeSpan LongestWrite => WriteOf(Limits.MutationBytesMax);
 
@@ -15,5 +15,5 @@ public sealed record RequestTimeouts
     public TimeSpan Range { get; init; } = TimeSpan.FromSeconds(10);
 
     /// <summary>The timeout for a write of this size. Each megabyte adds time for the disk and the network.</summary>
-    public TimeSpan WriteOf(int bytes) => Write + (PerMegabyte * (bytes >> 20));
+    public TimeSpan WriteOf(int bytes) => Write + TransferTime.Of(bytes);
 }

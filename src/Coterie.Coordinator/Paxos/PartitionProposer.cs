@@ -158,7 +158,7 @@ internal sealed class PartitionProposer(ClusterContext cluster, Random random)
 
             return reply is { IsGranted: true };
         });
-        var maxWait = isFast ? FastWait(voters, timeout) : timeout;
+        var maxWait = isFast ? FastWait(voters, timeout, proposal.Bytes) : timeout;
         var body = new PartitionAccept(ballot, expected, proposal).ToBytes();
         foreach (var voter in asked)
         {
@@ -177,6 +177,12 @@ internal sealed class PartitionProposer(ClusterContext cluster, Random random)
     {
         if (!await AcceptAsync(voters, ballot, null, proposal, timeout))
         {
+            if (TransferTime.Of(proposal.Bytes) > TimeSpan.Zero)
+            {
+                // A new ballot would overtake the winner's large accept, as the winner's ballot has overtaken this one.
+                await PauseAsync(voters, attempt: 0, proposal.Bytes);
+            }
+
             return false;
         }
 
@@ -225,7 +231,8 @@ internal sealed class PartitionProposer(ClusterContext cluster, Random random)
     }
 
     /// <summary>Randomized exponential backoff after a lost or unanswered round, so that proposers do not collide again.</summary>
-    public Task PauseAsync(Voters voters, int attempt)
+    /// <param name="bytes">The size of the proposals at stake. The winner needs the time to send them.</param>
+    public Task PauseAsync(Voters voters, int attempt, int bytes)
     {
         double share;
         using (_randomLock.Enter())
@@ -237,12 +244,12 @@ internal sealed class PartitionProposer(ClusterContext cluster, Random random)
         NodeId[] nearest = [.. ToAsk(voters).OrderBy(cluster.Liveness.RoundTripTo).Take(voters.Majority)];
         var first = cluster.Distances.Wait(PauseFirst, trips: 1, nearest);
         var longest = cluster.Distances.Wait(PauseMax, trips: 3, nearest);
-        return Task.Delay(new Backoff(first, longest).After(attempt) * share, cluster.Time);
+        return Task.Delay((new Backoff(first, longest).After(attempt) + TransferTime.Of(bytes)) * share, cluster.Time);
     }
 
-    private TimeSpan FastWait(Voters voters, TimeSpan timeout)
+    private TimeSpan FastWait(Voters voters, TimeSpan timeout, int bytes = 0)
     {
-        var wait = cluster.Distances.Wait(FastTimeout, trips: 1, voters.Nodes);
+        var wait = cluster.Distances.Wait(FastTimeout, trips: 1, voters.Nodes) + TransferTime.Of(bytes);
         return wait < timeout ? wait : timeout;
     }
 

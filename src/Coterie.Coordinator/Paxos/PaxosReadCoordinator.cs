@@ -87,7 +87,7 @@ internal sealed class PaxosReadCoordinator(
                     await proposer.FinishAsync(voters, ballot, tally.Pending!, left);
                     break;
                 default:
-                    await proposer.PauseAsync(voters, attempt);
+                    await proposer.PauseAsync(voters, attempt, tally.ValueBytes);
                     break;
             }
         }

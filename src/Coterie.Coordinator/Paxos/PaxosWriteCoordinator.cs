@@ -153,10 +153,10 @@ public sealed class PaxosWriteCoordinator : IConditionalWriteCoordinator
                         return decided;
                     case PromiseOutcome.Refused when tally.HighestRound > ballot.Round:
                         _place.NoteContention();
-                        await proposer.PauseAsync(_voters, attempt);
+                        await proposer.PauseAsync(_voters, attempt, tally.ValueBytes);
                         break;
                     default:
-                        await proposer.PauseAsync(_voters, attempt);
+                        await proposer.PauseAsync(_voters, attempt, tally.ValueBytes);
                         break;
                 }
             }

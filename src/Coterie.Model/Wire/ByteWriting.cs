@@ -1,21 +1,21 @@
 using System.Buffers;
 using System.Buffers.Binary;
+using Coterie.Model.Pooling;
 
 namespace Coterie.Model.Wire;
 
 /// <summary>Appends the fields that <see cref="ByteReader"/> reads.</summary>
 public static class ByteWriting
 {
-    /// <summary>The initial buffer size: slightly more than most messages need.</summary>
-    private const int FirstBytes = 64;
-
     /// <summary>Serializes the value to a new array, for callers that have no buffer.</summary>
     public static byte[] ToBytes<T>(this T value)
         where T : IWritable
     {
-        var destination = new ArrayBufferWriter<byte>(FirstBytes);
+        var destination = new PooledBuffer();
         value.Write(destination);
-        return destination.WrittenSpan.ToArray();
+        var bytes = destination.Span.ToArray();
+        destination.Release();
+        return bytes;
     }
 
     public static void WriteByte(this IBufferWriter<byte> destination, byte value)

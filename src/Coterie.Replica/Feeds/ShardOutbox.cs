@@ -163,7 +163,10 @@ internal sealed class ShardOutbox(Feed feed, int shard, ClusterContext cluster, 
         var candidates = cluster.Liveness.Preferred(cluster.Maps.For(feed.Table.Keyspace)?.Lookup(head).Nodes ?? []);
         var sequencer = candidates.Count > 0 ? candidates[failures % candidates.Count] : cluster.Self;
         var offer = new FeedOffer(feed.Options.Id, shard, rows).ToBytes();
-        if ((await cluster.Messenger.AskAsync(sequencer, Verb.FeedOffer, offer, OfferTimeout, Stopping)).Status == ReplyStatus.Ok)
+
+        // A round reads, appends and publishes the rows. A second sequencer would only contend with it.
+        var timeout = OfferTimeout + (3 * TransferTime.Of(rows.Sum(static row => (long)row.Bytes)));
+        if ((await cluster.Messenger.AskAsync(sequencer, Verb.FeedOffer, offer, timeout, Stopping)).Status == ReplyStatus.Ok)
         {
             return true;
         }

@@ -109,11 +109,11 @@ internal sealed class FeedSequencers(ExecutionServices services) : BackgroundLoo
     private async Task RunRoundAsync(Shard shard)
     {
         await Task.Delay(Gathering, services.Time);
-        var (offers, keys) = TakeOffers(shard);
+        var (offers, keys, bytes) = TakeOffers(shard);
         var status = ReplyStatus.Failed;
         try
         {
-            if (keys.Count == 0 || (Feeds().TryGetValue(shard.Feed, out var rows) && await shard.Sequencer.AppendAsync(rows, keys)))
+            if (keys.Count == 0 || (Feeds().TryGetValue(shard.Feed, out var rows) && await shard.Sequencer.AppendAsync(rows, keys, bytes)))
             {
                 status = ReplyStatus.Ok;
             }
@@ -137,7 +137,7 @@ internal sealed class FeedSequencers(ExecutionServices services) : BackgroundLoo
     }
 
     /// <summary>Takes waiting offers until their rows would fill one offer, not counting those that are repeated or just appended.</summary>
-    private (List<Waiting> Offers, IReadOnlyCollection<byte[]> Keys) TakeOffers(Shard shard)
+    private (List<Waiting> Offers, IReadOnlyCollection<byte[]> Keys, long Bytes) TakeOffers(Shard shard)
     {
         var (offers, keys, bytes) = (new List<Waiting>(), new Dictionary<UInt128, byte[]>(), 0L);
         shard.Sequencer.Age();
@@ -155,7 +155,7 @@ internal sealed class FeedSequencers(ExecutionServices services) : BackgroundLoo
             }
         }
 
-        return (offers, keys.Values);
+        return (offers, keys.Values, bytes);
     }
 
     private Dictionary<StorageId, FeedRows> Feeds()

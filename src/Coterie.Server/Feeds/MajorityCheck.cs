@@ -29,7 +29,7 @@ internal sealed class MajorityCheck
     private readonly List<(NodeId Replica, Tally[] Rows)> _questions;
     private readonly ReplyQueue _replies;
 
-    private MajorityCheck(FeedRows rows, int shard, IReadOnlyCollection<byte[]> keys)
+    private MajorityCheck(FeedRows rows, int shard, IReadOnlyCollection<byte[]> keys, long bytes)
     {
         _rows = rows;
         var cluster = rows.Cluster;
@@ -53,15 +53,16 @@ internal sealed class MajorityCheck
         foreach (var (slot, (replica, asked)) in _questions.Index())
         {
             var question = new FeedOffer(rows.Feed.Options.Id, shard, Array.ConvertAll(asked, static tally => (tally.Key, 0)));
-            var timeout = cluster.Distances.Wait(AnswerTime, trips: 2, [replica]);
+            var timeout = cluster.Distances.Wait(AnswerTime, trips: 2, [replica]) + TransferTime.Of(bytes);
             cluster.Messenger.Send(replica, Verb.FeedCheck, question.ToBytes(), timeout, _replies, slot, placed);
         }
     }
 
     /// <summary>Asks the replicas of these pending rows. They answer while the rows are read, so a round takes no longer.</summary>
+    /// <param name="bytes">The size of the rows. Answers queue behind them, and large ones cost much to send again.</param>
     /// <returns>Null in a leader-based keyspace, where only a committed write has a pending row.</returns>
-    public static MajorityCheck? Begin(FeedRows rows, int shard, IReadOnlyCollection<byte[]> keys) =>
-        rows.IsLeaderBased ? null : new(rows, shard, keys);
+    public static MajorityCheck? Begin(FeedRows rows, int shard, IReadOnlyCollection<byte[]> keys, long bytes) =>
+        rows.IsLeaderBased ? null : new(rows, shard, keys, bytes);
 
     /// <summary>Returns those of the writes that a majority has. The others stay pending, and are offered again.</summary>
     /// <remarks>

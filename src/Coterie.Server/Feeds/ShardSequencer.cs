@@ -45,7 +45,7 @@ internal sealed class ShardSequencer(int shard, TimeProvider time)
     /// <summary>Appends the pending rows with these keys, as far as they can be read, are on a majority and fit into a batch.</summary>
     /// <returns>False if other sequencers kept taking the numbers.</returns>
     /// <exception cref="FeedUnavailableException">A request failed.</exception>
-    public async Task<bool> AppendAsync(FeedRows rows, IReadOnlyCollection<byte[]> keys)
+    public async Task<bool> AppendAsync(FeedRows rows, IReadOnlyCollection<byte[]> keys, long bytes)
     {
         var (log, pending) = (new ShardLog(rows, shard), new PendingWrites(rows));
         for (var attempt = 0; attempt < AttemptsMax; attempt++)
@@ -55,7 +55,7 @@ internal sealed class ShardSequencer(int shard, TimeProvider time)
                 continue;
             }
 
-            var majority = MajorityCheck.Begin(rows, shard, keys);
+            var majority = MajorityCheck.Begin(rows, shard, keys, bytes);
             var (writes, deleted) = await pending.ReadAsync(keys);
             writes = majority is null ? writes : await majority.ConfirmAsync(writes);
             if (writes.Count == 0)

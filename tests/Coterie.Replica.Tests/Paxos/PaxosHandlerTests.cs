@@ -100,6 +100,18 @@ public sealed class PaxosHandlerTests : IReplyChannel, IMessenger, ILiveness, ID
         Assert.Equal(ReplyStatus.Failed, Answer(read)!.Value.Status);
     }
 
+    [Fact]
+    public void A_blocked_read_leaves_a_large_proposal_to_its_proposer_for_half_a_second_per_megabyte()
+    {
+        Accept(Proposal(1, new string('x', 2 << 20)));
+        Ask(Verb.Read, ReplicaFixture.Request(Rows, ReadRequestHead.Data));
+        _replica.Time.Advance(TimeSpan.FromMilliseconds(999));
+        Assert.Empty(_pendingProposals.Overdue(TimeSpan.FromSeconds(2), 10));
+
+        _replica.Time.Advance(TimeSpan.FromMilliseconds(1));
+        Assert.Single(_pendingProposals.Overdue(TimeSpan.FromSeconds(2), 10));
+    }
+
     /// <summary>A read at ONE must succeed when all other replicas are down.</summary>
     [Fact]
     public void A_read_returns_local_data_when_the_proposal_cannot_be_resolved()

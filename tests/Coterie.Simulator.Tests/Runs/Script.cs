@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Net;
+using Coterie.Clients;
 using Coterie.Simulator.Client;
 using Coterie.Simulator.Cluster;
 using Coterie.Simulator.Kernel;
@@ -62,6 +63,10 @@ internal sealed class Script
         connection.Close();
         return answer;
     }
+
+    /// <summary>Runs requests through the .NET client, which can bind values.</summary>
+    public T WithClient<T>(Func<CoterieClient, Task<T>> requests) =>
+        Cluster.Simulation.Run(_client, () => requests(new DotNetClients(Cluster, ClientKind.DotNet).Of(_client)), Limit);
 
     public CqlAnswer Must(CqlRequest request, int node = 0)
     {

@@ -10,6 +10,9 @@ public sealed class SlowDisk
     /// <summary>The time added to each sync. <see cref="TimeSpan.MaxValue"/> is a hung disk.</summary>
     public TimeSpan SyncDelay { get; set; }
 
+    /// <summary>The time added to a commit for each megabyte that it writes.</summary>
+    public TimeSpan DelayPerMegabyte { get; set; }
+
     /// <summary>The time added to each task of the engine's read pool. Reads from the cache are not delayed.</summary>
     public TimeSpan ReadDelay { get; set; }
 
@@ -18,7 +21,7 @@ public sealed class SlowDisk
     private sealed class Engine(SlowDisk disk, IStorageEngine inner, TimeProvider time) : WrappedEngine(inner)
     {
         public override ValueTask CommitAsync(StorageBatch batch) =>
-            disk.SyncDelay > TimeSpan.Zero && batch.IsSynced ? CommitLateAsync(batch) : Inner.CommitAsync(batch);
+            DelayOf(batch) > TimeSpan.Zero ? CommitLateAsync(batch) : Inner.CommitAsync(batch);
 
         public override bool TrySchedule(IStorageWork work)
         {
@@ -34,9 +37,12 @@ public sealed class SlowDisk
         public override IStorageCursor ScanCached(StorageArea area, ReadOnlySpan<byte> lower, ReadOnlySpan<byte> upper, bool reverse) =>
             Inner.ScanCached(area, lower, upper, reverse);
 
+        private TimeSpan DelayOf(StorageBatch batch) =>
+            (batch.IsSynced ? disk.SyncDelay : TimeSpan.Zero) + (disk.DelayPerMegabyte * (batch.Bytes / 1_000_000));
+
         private async ValueTask CommitLateAsync(StorageBatch batch)
         {
-            await WaitAsync(() => disk.SyncDelay);
+            await WaitAsync(() => DelayOf(batch));
             await Inner.CommitAsync(batch);
         }
 

@@ -71,6 +71,9 @@ public sealed class PromiseTally(int voters, int majority)
     /// <summary>The highest ballot round or proposal sequence number in any reply.</summary>
     public long HighestRound { get; private set; }
 
+    /// <summary>The most bytes of proposals that one reply has carried.</summary>
+    public int ValueBytes => _replies.Max(static reply => reply?.Orders.ValueBytes) ?? 0;
+
     /// <param name="reply">Null if the replica will not reply.</param>
     public PromiseOutcome Add(int slot, in PartitionReply? reply)
     {

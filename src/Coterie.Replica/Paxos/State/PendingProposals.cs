@@ -184,13 +184,16 @@ public sealed class PendingProposals : IDisposable
         using (_lock.Enter())
         {
             return [.. _pendingProposals.Values
-                .SelectMany(pending => pending.Partitions.Select(one => new PendingPartition(
+                .SelectMany(pending => pending.Partitions.Where(HasHadTime).Select(one => new PendingPartition(
                     one.Key, one.IsLocal, pending.IsAwaited ? TimeSpan.MaxValue : _time.GetElapsedTime(one.Since))))
                 .Where(one => one.Age >= age)
                 .OrderByDescending(static one => one.Age)
                 .Take(most)];
         }
     }
+
+    /// <summary>Whether the proposer has had time to send the proposal. Taking it over sooner would send it again.</summary>
+    private bool HasHadTime(Accepted accepted) => _time.GetElapsedTime(accepted.Since) >= TransferTime.Of(accepted.Value.Length);
 
     private bool CanEnd(PendingProposal pending) => pending.Partitions.Exists(one => HasMajority(one.Key, one.IsLocal));
 

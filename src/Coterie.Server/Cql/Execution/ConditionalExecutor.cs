@@ -26,6 +26,7 @@ internal sealed class ConditionalExecutor(CqlServices services)
     public async ValueTask ExecuteAsync(
         ClientRequest request, CompiledStatement compiled, IReadOnlyList<(ModificationPlan Plan, BoundValues Values)> statements, bool isBatch)
     {
+        using var turn = await services.LargeConditional.TakeAsync(request.Body.Length);
         var keyspace = ModificationExecutor.KeyspaceOf(compiled.Metadata, statements[0].Plan.Table.Keyspace);
         if (!keyspace.IsLeaderBased)
         {
@@ -44,8 +45,9 @@ internal sealed class ConditionalExecutor(CqlServices services)
         var created = new CreationTime(services.Time.GetUtcNow().ToUnixTimeMilliseconds());
         var write = Invalid(() => new ConditionalWrite(statements, isBatch, created, keyspace.IsLeaderBased, services.NowSecondsOf(request.Parameters)));
         var timestamp = keyspace.IsLeaderBased ? new WriteTimestamp(0) : WriteTimestamp.Unstamped;
+        var timeout = services.Timeouts.WriteOf(request.Body.Length);
         var conditional = new ConditionalRequest(
-            keyspace, write.Table, write.Read, rows => Invalid(() => Decide(request, write, timestamp, rows)), write.ExpectsNothing, services.Timeouts.Write)
+            keyspace, write.Table, write.Read, rows => Invalid(() => Decide(request, write, timestamp, rows)), write.ExpectsNothing, timeout)
         {
             SerialRequirement = Consistencies.OfSerial(request, requirements),
             Requirement = requirement,

@@ -16,6 +16,9 @@ internal sealed record CqlServices(
 {
     public LargeRequests Large { get; } = new();
 
+    /// <summary>A narrower limit for conditional writes, which is taken after <see cref="Large"/>.</summary>
+    public LargeRequests LargeConditional { get; } = new(Limits.CqlLargeConditionalBytesAtOnceMax);
+
     /// <summary>The time, in seconds, against which this request evaluates TTLs. Null to use the node's clock.</summary>
     public int? NowSecondsOf(QueryParameters parameters) => parameters.NowInSeconds ?? (int?)ExpiryTime?.GetUtcNow().ToUnixTimeSeconds();
 
