@@ -17,7 +17,7 @@ internal sealed class Measurement(IComparedStore store)
 
     private static readonly TimeSpan RoundTime = TimeSpan.FromSeconds(2);
 
-    /// <summary>The time after a round that still counts, because servers put work off: the feed, Merkle trees, a standby's replay.</summary>
+    /// <summary>The time after a round that counts too, for deferred work: the feed, Merkle trees, a standby's replay.</summary>
     private static readonly TimeSpan Aftermath = TimeSpan.FromSeconds(1);
 
     private readonly long[] _appended = new long[Clients];

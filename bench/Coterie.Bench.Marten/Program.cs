@@ -1,9 +1,9 @@
 using System.Globalization;
 using Coterie.Bench;
 
-// dotnet run --configuration Release --project bench/Coterie.Bench.Marten -- [SECONDS [STORE ...]]
+// bench/compare/marten.sh [SECONDS [STORE ...]]
 // SECONDS is the warm-up of Coterie's nodes, which compile their hot code again. PostgreSQL only has caches to fill.
-var warmUp = TimeSpan.FromSeconds(args is [var seconds, ..] ? int.Parse(seconds, CultureInfo.InvariantCulture) : 60);
+var warmUp = TimeSpan.FromSeconds(args is [var seconds, ..] ? int.Parse(seconds, CultureInfo.InvariantCulture) : 48);
 (string Name, Func<Task<IComparedStore>> Start, TimeSpan WarmUp)[] stores =
 [
     ("leaderless", static () => CoterieStore.StartAsync(isLeaderBased: false), warmUp),

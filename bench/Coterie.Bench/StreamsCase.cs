@@ -20,7 +20,7 @@ internal static class StreamsCase
     /// <summary>Leaves room for the keys and the other columns of an append.</summary>
     private const int LargeBytes = Limits.FeedWriteBytesMax - 2_048;
 
-    /// <summary>A client that queues its appends to a stream takes little longer for simultaneous ones than for one after another.</summary>
+    /// <summary>A client that queues its appends to a stream takes about as long either way.</summary>
     private const double RivalsAim = 1.5;
 
     private static readonly string Small = new('x', 100);
