@@ -13,8 +13,6 @@ internal sealed class CoterieStore(BenchCluster cluster, CoterieClient db) : ICo
 
     public static async Task<IComparedStore> StartAsync(bool isLeaderBased)
     {
-        // Nodes optimize a method after thousands of calls, which takes minutes for the feed's. With 128 (hex 80), the warm-up suffices.
-        Environment.SetEnvironmentVariable("DOTNET_TC_CallCountThreshold", "80");
         var cluster = await BenchCluster.StartAsync();
         if (isLeaderBased)
         {

@@ -47,7 +47,8 @@ internal sealed class ConditionalExecutor(CqlServices services)
         var timestamp = keyspace.IsLeaderBased ? new WriteTimestamp(0) : WriteTimestamp.Unstamped;
         var timeout = services.Timeouts.WriteOf(request.Body.Length);
         var conditional = new ConditionalRequest(
-            keyspace, write.Table, write.Read, rows => Invalid(() => Decide(request, write, timestamp, rows)), write.ExpectsNothing, timeout)
+            keyspace, write.Table, write.Read, rows => Invalid(() => Decide(request, write, timestamp, rows)), write.ExpectsNothing,
+            timeout)
         {
             SerialRequirement = Consistencies.OfSerial(request, requirements),
             Requirement = requirement,
