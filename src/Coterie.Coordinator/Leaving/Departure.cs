@@ -39,12 +39,15 @@ public sealed class Departure(
     }
 
     /// <summary>The gate closes once drivers have had time to notice that the node is gone, and opens if the leave is cancelled.</summary>
+    /// <remarks>It also closes on a node that was declared dead. Its peers refuse it, so whatever it accepted would be lost.</remarks>
     /// <param name="isUnlisted">Whether drivers got this node's REMOVED_NODE event some seconds ago, or never knew the node.</param>
     internal static bool IsGateClosed(ClusterMetadata current, NodeId self, bool wasClosed, bool isUnlisted) =>
-        current.Ring.Departing.Contains(self) ? wasClosed || isUnlisted : wasClosed && !current.Nodes.ContainsKey(self);
+        current.Ring.Gone.Contains(self)
+        || (current.Ring.Departing.Contains(self) ? wasClosed || isUnlisted : wasClosed && !current.Nodes.ContainsKey(self));
 
     protected override async Task RunAsync()
     {
+        UpdateGate();
         while (true)
         {
             await Task.Delay(cluster.Time.UntilNext(Interval), cluster.Time, Stopping);

@@ -92,6 +92,22 @@ public sealed class DepartureTests
         script.Await(() => cluster.Newest.MemberAt(leaving.Peer) is null);
     });
 
+    /// <summary>Its peers refuse its messages, so a write or a batch that it took would be lost with it, or torn.</summary>
+    [Fact]
+    public void A_replaced_node_that_returns_before_its_ranges_have_moved_refuses_clients() => Run(static (script, _, replaced) =>
+    {
+        var (cluster, id) = (script.Cluster, replaced.Node!.Id);
+        replaced.Crash(silent: false);
+        cluster.GiveUp(replaced, isReplaced: true, noticedAfter: TimeSpan.Zero, comesBackAfter: TimeSpan.FromSeconds(1));
+        script.Await(() => cluster.Newest.Ring.Gone.Contains(id));
+        cluster.Nodes[^1].Crash(silent: false);
+
+        script.Await(() => replaced.IsServing);
+
+        Assert.Contains(id, replaced.Node!.Metadata.Ring.Gone);
+        Assert.NotNull(replaced.Node.Status.Refusal);
+    });
+
     [Theory]
     [InlineData(0)]
     [InlineData(5)]

@@ -63,7 +63,7 @@ internal sealed class EventProjection(SimulatedCluster cluster, List<string> vio
         var versions = VersionsOf(stream);
         if (version > versions?.Count + 1)
         {
-            violations.Add($"version {version} of {stream} was handled after version {versions.Count}");
+            violations.Add($"version {version} of {stream} was handled after version {versions!.Count}");
         }
 
         if (version != versions?.Count + 1)
