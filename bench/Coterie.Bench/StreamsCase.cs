@@ -52,7 +52,7 @@ internal static class StreamsCase
         Console.WriteLine($"  {events:N0} events in appends of {EventStore<string>.EventsMax:N0}: {watch.ElapsedMilliseconds:N0} ms");
         await ReportAsync("loading them", 3, async () => loaded = await store.ReadAsync("long").CountAsync());
         await ReportAsync("one more append", Repeats, async () => version = await store.AppendAsync("long", [Small], version));
-        await ReportAsync("the newest event", Repeats, async () => await store.ReadBackwardsAsync("long").FirstAsync());
+        await ReportAsync("the newest event", Repeats, async () => await store.ReadBackwardsAsync("long", count: 1).FirstAsync());
         Verdict.Require("the long stream is complete", loaded == events);
     }
 
