@@ -7,6 +7,9 @@ namespace Coterie.AspNetCore;
 internal sealed class SubscriptionService<T, THandler>(EventSubscription<T> subscription, IServiceProvider services) : BackgroundService
     where THandler : IEventHandler<T>
 {
+    /// <summary>Taken before the host serves, so that a subscription from now gets the events of its first requests.</summary>
+    private readonly DateTimeOffset _began = EventTable.Now(subscription.Time);
+
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         await HostedWork.CreateTablesAsync(subscription.Db, subscription.CreateTablesAsync, stoppingToken);
@@ -16,7 +19,7 @@ internal sealed class SubscriptionService<T, THandler>(EventSubscription<T> subs
             subscription.OnMarker
                 ?? ((marker, stop) => services.InScopeAsync<THandler>(handler => handler.HandleMarkerAsync(marker, stop))),
             ResetAsync);
-        await subscription.RunWithAsync(handlers, stoppingToken);
+        await subscription.RunWithAsync(handlers, _began, stoppingToken);
     }
 
     private async Task ResetAsync(CancellationToken stop)

@@ -24,12 +24,14 @@ public sealed class SubscriptionServiceTests
         builder.Configuration["ConnectionStrings:db"] = $"{cluster.ConnectionString};Timeout=90;Connection Timeout=60";
         builder.Services.AddCoterie("db").AddSingleton(refused)
             .AddSingleton(services => new EventStore<int>(services.GetRequiredService<CoterieClient>(), json))
-            .AddCoterieSubscription<int, Handler>("sums", (store, name) => new(store, name) { Interval = often, ResumeInterval = often });
+            .AddCoterieSubscription<int, Handler>(
+                "sums", (store, name) => new(store, name) { Interval = often, ResumeInterval = often, StartsFromNow = true });
         using var host = builder.Build();
         var events = host.Services.GetRequiredService<EventStore<int>>();
         await events.CreateTableAsync();
         await host.StartAsync();
 
+        // This event counts as new, although the subscription is still creating its tables.
         await events.AppendAsync("a", [13]);
         await Until.TrueAsync("the stream is parked", async () =>
             (await CheckAsync()).Description?.EndsWith("parked streams: 1", StringComparison.Ordinal) == true);

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
@@ -11,33 +12,55 @@ namespace Coterie.Clients.Events;
 public delegate void EventUpgrade(string? storedName, JsonObject json);
 
 /// <summary>Converts events to JSON and back.</summary>
-internal sealed class EventCodec<T>(JsonTypeInfo<T> json, IReadOnlyDictionary<string, string>? formerNames, EventUpgrade? upgrade)
+/// <param name="onReadDifferently">
+/// Called once for a type whose events are stored whole, but read with other values. They are not refused, because a computed property
+/// looks the same as a missing setter.
+/// </param>
+internal sealed class EventCodec<T>(
+    JsonTypeInfo<T> json, IReadOnlyDictionary<string, string>? formerNames, EventUpgrade? upgrade, Action<Type> onReadDifferently)
 {
+    private readonly ConcurrentDictionary<Type, bool> _reported = [];
     private readonly string _nameProperty = json.PolymorphismOptions?.TypeDiscriminatorPropertyName ?? "$type";
 
-    /// <exception cref="ArgumentException">The event is null, or would not be read as its own type.</exception>
+    /// <exception cref="ArgumentException">The event is null, or it or a part of it would not be read as its own type.</exception>
     public string Serialize(T data)
     {
         var text = JsonSerializer.Serialize(data ?? throw new ArgumentException("An event must not be null"), json);
-        T? read;
+        if (JsonLosses.InWriting(data, json) is { } loss)
+        {
+            throw Refusal($"would lose content: {loss}");
+        }
+
+        T read;
         try
         {
-            read = Deserialize(text);
+            read = Deserialize(text)!;
         }
         catch (Exception e)
         {
-            throw Unreadable($"could not be read again ({e.Message})", e);
+            throw Refusal($"could not be read again: {e.Message}", e);
         }
 
         // Collections and untyped JSON keep their content, whichever class holds it.
         var keepsContent = read is JsonElement or JsonNode || json.Kind is JsonTypeInfoKind.Enumerable or JsonTypeInfoKind.Dictionary;
-        return keepsContent || read?.GetType() == data.GetType() ? text : throw Unreadable($"would be read as {read?.GetType()}", null);
+        if (!keepsContent && read?.GetType() != data.GetType())
+        {
+            throw Refusal($"would be read as {read?.GetType()}");
+        }
 
-        ArgumentException Unreadable(string why, Exception? cause) => new(
-            $"An event of the type {data.GetType()} {why}. Each type that derives from {typeof(T).Name} needs a name of its own there: "
-            + $"[JsonDerivedType(typeof({data.GetType().Name}), \"name\")]",
-            cause);
+        if (!IsWrittenAs(read, text) && _reported.TryAdd(data.GetType(), true))
+        {
+            onReadDifferently(data.GetType());
+        }
+
+        return text;
+
+        ArgumentException Refusal(string why, Exception? cause = null) => new($"An event of the type {data.GetType()} {why}", cause);
     }
+
+    /// <summary>Returns the path of a stored value that the event's type does not read, so that rewriting it would drop it.</summary>
+    public string? UnreadValueOf(EventRow row) =>
+        JsonLosses.InReading(Upgraded(row.Data!), JsonSerializer.SerializeToNode(Map(row).Data, json));
 
     /// <exception cref="JsonException">The event cannot be read. The message names its stream and its version.</exception>
     public StoredEvent<T> Map(EventRow row) => Reading(row, () =>
@@ -73,6 +96,19 @@ internal sealed class EventCodec<T>(JsonTypeInfo<T> json, IReadOnlyDictionary<st
             .Select(static derived => Convert.ToString(derived.TypeDiscriminator, CultureInfo.InvariantCulture))
             .ToList();
         return names.Count > 0 ? names : throw new ArgumentException($"{typeof(T).Name} has no JsonDerivedType with a name for {type}");
+    }
+
+    private bool IsWrittenAs(T data, string text)
+    {
+        try
+        {
+            return JsonSerializer.Serialize(data, json) == text;
+        }
+        catch (Exception)
+        {
+            // A computed property needs a value that was not read.
+            return false;
+        }
     }
 
     private T? Deserialize(string text) =>

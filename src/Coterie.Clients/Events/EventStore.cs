@@ -3,6 +3,7 @@ using System.Runtime.InteropServices;
 using System.Text.Json.Serialization.Metadata;
 using Coterie.Clients.Connections;
 using Coterie.Clients.Feeds;
+using Coterie.Clients.Requests;
 
 namespace Coterie.Clients.Events;
 
@@ -44,7 +45,7 @@ public sealed class EventStore<T>(CoterieClient db, JsonTypeInfo<T> json, string
 
     internal EventTable Table => field ??= new EventTable(db, new CqlName(table), _reads);
 
-    internal EventCodec<T> Codec => field ??= new EventCodec<T>(json, FormerNames, Upgrade);
+    internal EventCodec<T> Codec => field ??= new EventCodec<T>(json, FormerNames, Upgrade, db.Runner.Topology.Log.ReadDifferently);
 
     internal StreamAppender Appender => field ??= new StreamAppender(db, Table, table);
 

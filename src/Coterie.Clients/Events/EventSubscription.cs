@@ -10,7 +10,7 @@ namespace Coterie.Clients.Events;
 /// </summary>
 /// <typeparam name="T">The base type of the events.</typeparam>
 /// <param name="store">The events.</param>
-/// <param name="name">Identifies the subscription among those of the store.</param>
+/// <param name="name">Identifies the subscription among those of the table. All its instances must choose the same events.</param>
 public sealed class EventSubscription<T>(EventStore<T> store, string name)
 {
     private static readonly TimeSpan RetryPollMax = TimeSpan.FromMilliseconds(500);
@@ -108,7 +108,7 @@ public sealed class EventSubscription<T>(EventStore<T> store, string name)
     /// <param name="handle">Called for one event of a stream at a time, and for several streams at once. It must be safe to repeat.</param>
     /// <param name="cancellationToken">Stops the instance. The task then completes without an error.</param>
     public Task RunAsync(Func<StoredEvent<T>, CancellationToken, Task> handle, CancellationToken cancellationToken) =>
-        RunWithAsync(new EventHandlers<T>(this, handle, OnMarker, Reset), cancellationToken);
+        RunWithAsync(new EventHandlers<T>(this, handle, OnMarker, Reset), EventTable.Now(Time), cancellationToken);
 
     /// <summary>Waits until a stream's events up to a version have been handled, by any instance.</summary>
     /// <param name="stream">The stream's name.</param>
@@ -203,14 +203,14 @@ public sealed class EventSubscription<T>(EventStore<T> store, string name)
 
     internal bool Includes(string stream) => Streams?.Invoke(stream) != false;
 
-    internal Task RunWithAsync(EventHandlers<T> handlers, CancellationToken cancellationToken)
+    internal Task RunWithAsync(EventHandlers<T> handlers, DateTimeOffset began, CancellationToken cancellationToken)
     {
         ArgumentOutOfRangeException.ThrowIfGreaterThan(name.Length, EventStore<T>.NameLengthMax);
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(MaxAttempts);
         ArgumentOutOfRangeException.ThrowIfNegative(MaxParked);
         ArgumentOutOfRangeException.ThrowIfLessThan(ResumeInterval, TimeSpan.FromMilliseconds(1));
         ArgumentOutOfRangeException.ThrowIfGreaterThan(ResumeInterval, TimeSpan.FromDays(1));
-        var run = new SubscriptionRun<T>(this, handlers);
+        var run = new SubscriptionRun<T>(this, handlers, began);
         var handling = new FeedHandling<EventRow>(run.HoldShardAsync, BatchSize, run.RebuildAsync, FeedFailurePolicy.Retry);
         return Processor.RunWithAsync(handling, cancellationToken);
     }

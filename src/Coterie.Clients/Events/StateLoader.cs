@@ -49,7 +49,7 @@ internal sealed class StateLoader<T>(EventTable table, EventCodec<T> codec, ILog
 
         try
         {
-            return (Deserialize(row.Data, policy), row.LastVersion);
+            return (JsonSerializer.Deserialize(row.Data, policy.Json)!, row.LastVersion);
         }
         catch (Exception e)
         {
@@ -70,9 +70,15 @@ internal sealed class StateLoader<T>(EventTable table, EventCodec<T> codec, ILog
                 throw new JsonException($"It has {json.Length} characters, and the limit is {SnapshotLengthMax}");
             }
 
-            if (json == "{}" || Deserialize(json, policy)?.GetType() != state?.GetType())
+            if (JsonLosses.InWriting(state, policy.Json) is { } loss)
             {
-                throw new JsonException($"Its JSON does not hold a {state?.GetType()}");
+                throw new JsonException($"It would lose content: {loss}");
+            }
+
+            var read = JsonSerializer.Deserialize(json, policy.Json)!;
+            if (json == "{}" || read?.GetType() != state?.GetType() || JsonSerializer.Serialize(read!, policy.Json) != json)
+            {
+                throw new JsonException("It would be read with other values. Does a property lack a setter?");
             }
 
             await table.TryStoreSnapshotAsync(stream, policy.Key, new(version, json), cancellationToken);
@@ -81,17 +87,5 @@ internal sealed class StateLoader<T>(EventTable table, EventCodec<T> codec, ILog
         {
             log.SnapshotNotUsed(policy.Name, stream, e.Message);
         }
-    }
-
-    /// <exception cref="JsonException">The state does not give the same JSON again, so it would be wrong.</exception>
-    private static TState Deserialize<TState>(string json, SnapshotPolicy<TState> policy)
-    {
-        var state = JsonSerializer.Deserialize(json, policy.Json)!;
-
-        // Sets and dictionaries may come in another order in each process, so the order of the characters does not count.
-        var again = JsonSerializer.Serialize(state, policy.Json);
-        return again == json || again.Order().SequenceEqual(json.Order())
-            ? state
-            : throw new JsonException("A member has no setter, or the state's type has changed without a new Shape");
     }
 }

@@ -16,6 +16,9 @@ internal sealed class StreamDelivery<T>(EventSubscription<T> subscription, Event
     /// <summary>A long stream's position is stored after this many events, so that a crash repeats no more.</summary>
     private const int EventsOfStep = 1_000;
 
+    /// <summary>Older events are read from the table, because the feed keeps them as they were before an erasure or a masking.</summary>
+    private static readonly TimeSpan RecordAgeMax = TimeSpan.FromSeconds(5);
+
     private readonly SubscriptionTables _tables = subscription.Tables;
     private readonly Topology _topology = subscription.Db.Runner.Topology;
 
@@ -67,7 +70,10 @@ internal sealed class StreamDelivery<T>(EventSubscription<T> subscription, Event
         if (rows is [.., { Version: { } last }])
         {
             // A leaderless feed may give later events first.
-            var events = last != version + rows.Count ? Unhandled(stream, position, last, stop) : rows.ToAsyncEnumerable();
+            var hasGap = last != version + rows.Count;
+            var mayBeErased = (subscription.Time.GetUtcNow() - rows[0].Time)?.Duration() > RecordAgeMax
+                || rows.Exists(static row => row.ToMarker() is not null);
+            var events = hasGap || mayBeErased ? Unhandled(stream, position, last, stop) : rows.ToAsyncEnumerable();
             await HandleAsync(stream, position, events, subscription.MaxAttempts, stop);
         }
     }

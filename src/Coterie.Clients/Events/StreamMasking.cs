@@ -63,7 +63,21 @@ internal sealed class StreamMasking<T>(EventStore<T> store, string stream, Func<
         return version;
     }
 
-    private EventRow Masked(EventRow row) => row.IsEvent() && mask(store.Codec.Map(row)) is { } masked
-        ? row with { Data = store.Codec.Serialize(masked.Data), EventMetadata = masked.Metadata.ToJson() }
-        : row;
+    private EventRow Masked(EventRow row)
+    {
+        if (!row.IsEvent() || mask(store.Codec.Map(row)) is not { } masked)
+        {
+            return row;
+        }
+
+        // Such a value may be personal data that must go, or a newer program's that must stay.
+        if (store.Codec.UnreadValueOf(row) is { } path)
+        {
+            throw new InvalidOperationException(
+                $"Masking version {row.Version} of the stream {stream} would drop {path}, which its type does not read. "
+                + "To keep it, add it to the type. To drop it, remove it in the store's Upgrade");
+        }
+
+        return row with { Data = store.Codec.Serialize(masked.Data), EventMetadata = masked.Metadata.ToJson() };
+    }
 }

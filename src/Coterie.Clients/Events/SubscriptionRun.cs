@@ -6,13 +6,13 @@ using Microsoft.Extensions.Logging;
 namespace Coterie.Clients.Events;
 
 /// <summary>One instance of a subscription: what it does with the shards and the rebuilds that its feed processor gives it.</summary>
-internal sealed class SubscriptionRun<T>(EventSubscription<T> subscription, EventHandlers<T> handlers)
+/// <param name="began">The time that a new subscription takes for now.</param>
+internal sealed class SubscriptionRun<T>(EventSubscription<T> subscription, EventHandlers<T> handlers, DateTimeOffset began)
 {
     private readonly CoterieClient _db = subscription.Db;
     private readonly FeedReader<EventRow> _feed = subscription.Store.Feed;
     private readonly SubscriptionTables _tables = subscription.Tables;
     private readonly ILogger _log = subscription.Db.Runner.Topology.Log;
-    private readonly DateTimeOffset _began = EventTable.Now(subscription.Time);
 
     /// <summary>Continues the unfinished rebuild, or begins one. Returns the numbers from which to follow the feed.</summary>
     public async Task<IReadOnlyList<long>> RebuildAsync(Guid tableId, CancellationToken stop)
@@ -92,7 +92,7 @@ internal sealed class SubscriptionRun<T>(EventSubscription<T> subscription, Even
                 return (state.Generation, unfinished);
             }
 
-            var since = !subscription.StartsFromNow ? null : state.Generation == 0 ? _began : state.Record?.Since;
+            var since = !subscription.StartsFromNow ? null : state.Generation == 0 ? began : state.Record?.Since;
             long[] numbers = [.. (await _feed.ShardsAsync(stop)).Select(static shard => shard.Newest)];
             var record = new RebuildRecord(tableId, period, numbers, since, IsReset: false, NextToken: long.MinValue);
             if (await _tables.TryBeginRebuildAsync(state.Generation, record, stop))

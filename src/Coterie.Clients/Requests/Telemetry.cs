@@ -170,6 +170,9 @@ internal static partial class Telemetry
     [LoggerMessage(23, LogLevel.Warning, "The snapshot {Snapshot} of the stream {Stream} is not used: {Reason}")]
     public static partial void SnapshotNotUsed(this ILogger log, string snapshot, string stream, string reason);
 
+    [LoggerMessage(24, LogLevel.Warning, "An event of the type {Type} is read with other values than it has. Does a property lack a setter?")]
+    public static partial void ReadDifferently(this ILogger log, Type type);
+
     [LoggerMessage(5, LogLevel.Warning, "The server warns: {Warning}")]
     private static partial void ServerWarned(this ILogger log, string warning);
 

@@ -85,6 +85,8 @@ public sealed class CommandTests(Database database) : EventFixture(database, isL
         await PayAsync("a", 1, 2);
         await LoadAsync(static () => new Counted(), static (state, _) => state.Raise());
         await LoadAsync(static () => (0, 0), static (state, _) => (state.Item1 + 1, 0));
+        await LoadAsync(static () => new Stack<int>([1, 2]), static (state, _) => state);
+        await LoadAsync(static () => new[] { (1, 2) }, static (state, _) => state);
         await LoadAsync(static () => "", static (state, _) => state + new string('x', 600_000));
         Assert.Equal(0, await CountSnapshotsAsync("a"));
 

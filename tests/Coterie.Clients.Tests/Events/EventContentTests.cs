@@ -24,6 +24,48 @@ public sealed class EventContentTests(Database database) : EventFixture(database
     }
 
     [Fact]
+    public async Task An_event_whose_members_would_lose_their_content_is_refused()
+    {
+        await Assert.ThrowsAsync<ArgumentException>(() => AppendAsync(new Holder<Unnamed>(new Credit(1))));
+        await Assert.ThrowsAsync<ArgumentException>(() => AppendAsync(new Holder<Unnamed[]>([new Unnamed(), new Credit(1)])));
+        await Assert.ThrowsAsync<ArgumentException>(() => AppendAsync(new Dictionary<int, Unnamed> { [1] = new Credit(1) }));
+        await Assert.ThrowsAsync<ArgumentException>(() => AppendAsync(new Holder<(int, int)?>((1, 2))));
+
+        await AppendAsync(new Holder<AccountEvent?[]>([new Paid(1), new Closed(), null]));
+        await AppendAsync(new Holder<KeyValuePair<int, Guid?>?>(new(1, Guid.Empty)));
+        Assert.Equal(3, await AppendAsync(new Holder<object>(new Credit(1))));
+    }
+
+    [Fact]
+    public void An_event_that_is_stored_whole_but_read_with_other_values_is_reported_once()
+    {
+        var reported = new List<Type>();
+        var codec = new EventCodec<Lines>(JsonOf<Lines>(), null, null, reported.Add);
+        codec.Serialize(new Lines());
+        Assert.Empty(reported);
+
+        codec.Serialize(new Lines { All = { 1 } });
+        codec.Serialize(new Lines { All = { 2 } });
+        Assert.Equal([typeof(Lines)], reported);
+    }
+
+    [Fact]
+    public async Task Masking_refuses_to_drop_a_value_that_the_type_does_not_read_unless_the_upgrade_removes_it()
+    {
+        await AppendJsonAsync("a", """{"$type": "paid", "Amount": 13, "Note": null, "Payer": "ann"}""");
+        var error = await Assert.ThrowsAsync<InvalidOperationException>(() => MaskAsync("a", 13));
+        Assert.Contains("$.Payer", error.Message, StringComparison.Ordinal);
+
+        var store = new EventStore<AccountEvent>(Db, AccountJson.Default.AccountEvent) { Upgrade = (_, json) => json.Remove("Payer") };
+        Assert.Equal(2, await store.MaskAsync("a", static stored => stored));
+        var data = await Db.QueryFirstOrDefaultAsync<string>($"SELECT data FROM events WHERE stream = 'a' AND version = 1");
+        Assert.Equal("""{"$type":"paid","Amount":13}""", data);
+
+        await new EventStore<Lines>(Db, JsonOf<Lines>()).AppendAsync("b", [new Lines { All = { 1 } }]);
+        await Assert.ThrowsAsync<InvalidOperationException>(() => new EventStore<Lines>(Db, JsonOf<Lines>()).MaskAsync("b", one => one));
+    }
+
+    [Fact]
     public async Task Types_that_keep_their_content_need_no_attributes()
     {
         await AppendAsync(new Credit(1));
@@ -90,6 +132,13 @@ public sealed class EventContentTests(Database database) : EventFixture(database
 
     [JsonDerivedType(typeof(Credit))]
     private record Unnamed;
+
+    private sealed record Holder<T>(T Value);
+
+    private sealed class Lines
+    {
+        public List<int> All { get; } = [];
+    }
 
     private sealed record Credit(int Amount) : Unnamed, IBare;
 }

@@ -43,6 +43,24 @@ public sealed class SubscriptionControlTests(Database database) : SubscriptionFi
     }
 
     [Fact]
+    public async Task Records_that_are_old_or_come_with_a_marker_do_not_deliver_erased_data()
+    {
+        await Task.WhenAll(PayAsync("old", 13), PayAsync("fresh", 13));
+        var (old, fresh) = (await RowOfAsync("old") with { Time = DateTimeOffset.UtcNow.AddMinutes(-1) }, await RowOfAsync("fresh"));
+        await Task.WhenAll(Store.EraseAsync("old"), Store.EraseAsync("fresh"));
+        var (subscription, markers) = (new EventSubscription<AccountEvent>(Store, "s"), 0);
+        await subscription.CreateTablesAsync();
+        var handlers = new EventHandlers<AccountEvent>(
+            subscription, HandleAsync, (_, _) => Task.FromResult(Interlocked.Increment(ref markers)), null);
+
+        await new StreamDelivery<AccountEvent>(subscription, handlers, 1, 1).DeliverAsync([old, fresh, await RowOfAsync("fresh")], Stop);
+
+        Assert.Equal((0, 2), (Handled.Count, markers));
+
+        ValueTask<EventRow> RowOfAsync(string stream) => Store.Table.ReadAsync(new(stream, 1), Store.Table.Serial, Stop).SingleAsync();
+    }
+
+    [Fact]
     public async Task A_parked_stream_is_retried_on_request_and_a_skip_holds_in_later_rebuilds()
     {
         (Failing[13], Failing[14]) = (0, 0);
