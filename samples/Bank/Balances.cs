@@ -18,20 +18,27 @@ public sealed class Balances(CoterieClient db) : IEventHandler<AccountEvent>
 
     public Task ResetAsync(CancellationToken cancellationToken) => db.ExecuteAsync($"TRUNCATE balances", cancellationToken);
 
-    /// <summary>
-    /// Applies an event to its account's balance. An event may be delivered twice, so it counts only if it
-    /// follows the version in the row.
-    /// </summary>
-    public async Task HandleAsync(StoredEvent<AccountEvent> stored, CancellationToken cancellationToken)
+    public Task HandleAsync(StoredEvent<AccountEvent> stored, CancellationToken cancellationToken) =>
+        AddAsync(stored.Stream, stored.Version, stored.Data.Change(), cancellationToken);
+
+    /// <summary>An erased account loses its balance. It keeps a version, so that a repeated event is ignored.</summary>
+    public Task HandleMarkerAsync(StreamMarker marker, CancellationToken cancellationToken) => marker.Kind == MarkerKind.Erased
+        ? db.ExecuteAsync(
+            $"UPDATE balances SET version = {marker.Version}, balance = 0 WHERE account = {marker.Stream} IF version != 0",
+            cancellationToken)
+        : AddAsync(marker.Stream, marker.Version, 0, cancellationToken);
+
+    /// <summary>An event may be delivered twice, so it counts only if it follows the version in the row.</summary>
+    private async Task AddAsync(string account, long version, decimal change, CancellationToken cancellationToken)
     {
         var row = await db.QueryFirstOrDefaultAsync<AccountBalance>(
-            $"SELECT * FROM balances WHERE account = {stored.Stream}", Serial, cancellationToken);
-        if (stored.Version == (row?.Version ?? 0) + 1)
+            $"SELECT * FROM balances WHERE account = {account}", Serial, cancellationToken);
+        if (version == (row?.Version ?? 0) + 1)
         {
             await db.ExecuteAsync(
                 $"""
-                UPDATE balances SET version = {stored.Version}, balance = {(row?.Balance ?? 0) + stored.Data.Change()}
-                WHERE account = {stored.Stream} IF version = {row?.Version}
+                UPDATE balances SET version = {version}, balance = {(row?.Balance ?? 0) + change}
+                WHERE account = {account} IF version = {row?.Version}
                 """,
                 cancellationToken);
         }

@@ -37,6 +37,6 @@ internal sealed class SubscriptionCheck<T>(EventSubscription<T> subscription) : 
         _ when status.Lag <= subscription.MaxLag => null,
         { IsRebuilding: true } => $"has rebuilt {(int)(100 * status.RebuildProgress)}% of its streams",
         { Lag: { } lag } => $"is {(long)lag.TotalSeconds} s behind",
-        _ => "is behind the records that the feed keeps, or at a break",
+        _ => "is behind the records that the feed keeps, or at a break, or the feed is off",
     };
 }

@@ -11,6 +11,20 @@ public sealed class RequestTests(Database database)
 {
     private readonly CoterieClient _db = database.Client;
 
+    [Theory]
+    [InlineData("SELECT * FROM t")]
+    [InlineData("CREATE TABLE t (k int PRIMARY KEY)")]
+    public async Task A_statement_that_needs_a_missing_default_keyspace_names_it(string statement)
+    {
+        var options = database.Options();
+        options.Keyspace = "absent";
+        await using var db = new CoterieClient(options);
+
+        var error = await Assert.ThrowsAsync<InvalidRequestException>(() => db.ExecuteAsync(CqlStatement.FromText(statement), Cancel));
+
+        Assert.Contains("absent", error.Message, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task Interpolated_values_and_names_cannot_inject_CQL()
     {

@@ -48,6 +48,11 @@ internal sealed class EventCodec<T>(
             throw Refusal($"would be read as {read?.GetType()}");
         }
 
+        if (JsonLosses.InFields(data, read, json) is { } field)
+        {
+            throw Refusal($"would lose content: {field}");
+        }
+
         if (!IsWrittenAs(read, text) && _reported.TryAdd(data.GetType(), true))
         {
             onReadDifferently(data.GetType());
@@ -95,6 +100,12 @@ internal sealed class EventCodec<T>(
             .Where(derived => derived.TypeDiscriminator is not null && derived.DerivedType.IsAssignableTo(type))
             .Select(static derived => Convert.ToString(derived.TypeDiscriminator, CultureInfo.InvariantCulture))
             .ToList();
+        if (!typeof(T).IsAbstract && typeof(T).IsAssignableTo(type))
+        {
+            // An event of the base type itself is stored without a name.
+            names.Add(null);
+        }
+
         return names.Count > 0 ? names : throw new ArgumentException($"{typeof(T).Name} has no JsonDerivedType with a name for {type}");
     }
 

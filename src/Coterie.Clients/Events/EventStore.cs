@@ -158,12 +158,18 @@ public sealed class EventStore<T>(CoterieClient db, JsonTypeInfo<T> json, string
         string stream, TState state, Func<TState, T, TState> apply, long after = 0, CancellationToken cancellationToken = default)
     {
         await Scheduling.LeaveContext();
+        var version = after;
         await foreach (var row in Table.ReadAsync(new StreamSlice(stream, Math.Max(after + 1, 1)), _reads, cancellationToken))
         {
-            (state, after) = (row.IsEvent() ? apply(state, Codec.Map(row).Data) : state, row.Version!.Value);
+            if (row.ToMarker()?.MaskedVersions.Any(masked => masked <= after) == true)
+            {
+                throw new InvalidOperationException($"The state has events of {stream} that were masked since. Fold it from the start");
+            }
+
+            (state, version) = (row.IsEvent() ? apply(state, Codec.Map(row).Data) : state, row.Version!.Value);
         }
 
-        return (state, after);
+        return (state, version);
     }
 
     /// <inheritdoc/>

@@ -175,7 +175,7 @@ public sealed class EventSubscription<T>(EventStore<T> store, string name)
     /// <param name="stream">The stream's name.</param>
     /// <param name="version">The event's version, which is one above that of its <see cref="ParkedStream"/>.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
-    /// <exception cref="ArgumentException">The stream has no event with this version. A marker cannot be skipped.</exception>
+    /// <exception cref="ArgumentException">The stream has no event with this version, or is parked after it.</exception>
     public async Task SkipAsync(string stream, long version, CancellationToken cancellationToken = default)
     {
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(version);
@@ -183,7 +183,14 @@ public sealed class EventSubscription<T>(EventStore<T> store, string name)
         var rows = Events.ReadAsync(new StreamSlice(stream, version, 1), Events.Serial, cancellationToken);
         if (await rows.FirstOrDefaultAsync(cancellationToken) is not { } row || !row.IsEvent())
         {
-            throw new ArgumentException($"The stream {stream} has no event with the version {version}", nameof(version));
+            throw new ArgumentException(
+                $"The stream {stream} has no event with the version {version}. A marker cannot be skipped, and needs a handler",
+                nameof(version));
+        }
+
+        if (await Tables.FindParkedAsync(stream, cancellationToken) is { } parked && parked.Version >= version)
+        {
+            throw new ArgumentException($"Version {version} of {stream} was handled. It is parked at {parked.Version + 1}", nameof(version));
         }
 
         await Skips.AddAsync(row, cancellationToken);

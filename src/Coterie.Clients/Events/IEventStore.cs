@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 namespace Coterie.Clients.Events;
 
 /// <summary>Streams of events with consecutive versions. <see cref="EventStore{T}"/> keeps them in Coterie.</summary>
-/// <remarks>For an erased stream, every member but <see cref="EraseAsync"/> throws <see cref="StreamErasedException"/>.</remarks>
+/// <remarks>Writing to an erased stream, or reading its events, throws <see cref="StreamErasedException"/>.</remarks>
 /// <typeparam name="T">The base type of the events.</typeparam>
 public interface IEventStore<T>
 {
@@ -68,6 +68,7 @@ public interface IEventStore<T>
     /// <param name="after">The version that <paramref name="state"/> already has.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
     /// <returns>The state, and the version to expect in the next append.</returns>
+    /// <exception cref="InvalidOperationException">An event that the state already has was masked since.</exception>
     Task<(TState State, long Version)> FoldAsync<TState>(
         string stream, TState state, Func<TState, T, TState> apply, long after = 0, CancellationToken cancellationToken = default);
 

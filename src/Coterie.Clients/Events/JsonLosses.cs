@@ -1,7 +1,10 @@
 using System.Collections;
+using System.Diagnostics.CodeAnalysis;
+using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 
 namespace Coterie.Clients.Events;
@@ -12,37 +15,28 @@ internal static class JsonLosses
     /// <summary>Describes a part of the value that its JSON would not hold; null if none is found.</summary>
     public static string? InWriting(object? value, JsonTypeInfo declared)
     {
-        var seen = new HashSet<object>(ReferenceEqualityComparer.Instance);
-        var left = new Stack<(object? Value, JsonTypeInfo? Declared)>([(value, declared)]);
-        while (left.TryPop(out var next))
+        foreach (var (part, info) in ObjectsIn(value, declared))
         {
-            if (next is not ({ } part, { Kind: not JsonTypeInfoKind.None } info) || !seen.Add(part))
+            if (part.GetType() != (Nullable.GetUnderlyingType(info.Type) ?? info.Type))
             {
-                continue;
+                return $"{info.Type.Name} needs the attribute [JsonDerivedType(typeof({part.GetType().Name}), \"name\")]";
             }
 
-            var type = part.GetType();
-            if (info.Kind == JsonTypeInfoKind.Object && type != (Nullable.GetUnderlyingType(info.Type) ?? info.Type))
-            {
-                if (info.PolymorphismOptions?.DerivedTypes.Any(one => one.DerivedType == type && one.TypeDiscriminator is not null) != true)
-                {
-                    return $"{info.Type.Name} needs the attribute [JsonDerivedType(typeof({type.Name}), \"name\")]";
-                }
-
-                info = InfoOf(type, info.Options) ?? info;
-            }
-
-            var parts = PartsOf(part, info).ToList();
-            if (part is ITuple && parts.Count == 0)
+            if (part is ITuple && !PartsOf(part, info).Any())
             {
                 return "a tuple has fields, which need the option IncludeFields";
             }
-
-            parts.ForEach(left.Push);
         }
 
         return null;
     }
+
+    /// <summary>Describes a public field that is not written, and so has another value after reading; null if none is found.</summary>
+    public static string? InFields(object? value, object? read, JsonTypeInfo declared) =>
+        UnwrittenFields(value, declared).Zip(UnwrittenFields(read, declared))
+            .Where(static pair => !Equals(pair.First.Value, pair.Second.Value))
+            .Select(static pair => $"the field {pair.First.Name} needs to be a property, or to have JsonInclude or JsonIgnore")
+            .FirstOrDefault();
 
     /// <summary>Returns the path of a stored value that is missing or empty after it was read and written again; null if none is.</summary>
     public static string? InReading(JsonNode? stored, JsonNode? again) => (stored, again) switch
@@ -56,6 +50,52 @@ internal static class JsonLosses
 
     private static JsonTypeInfo? InfoOf(Type type, JsonSerializerOptions options) =>
         options.TryGetTypeInfo(Nullable.GetUnderlyingType(type) ?? type, out var info) ? info : null;
+
+    [UnconditionalSuppressMessage("Trimming", "IL2075", Justification = "A field whose metadata was trimmed is only not checked")]
+    private static IEnumerable<(string Name, object? Value)> UnwrittenFields(object? value, JsonTypeInfo declared)
+    {
+        foreach (var (part, info) in ObjectsIn(value, declared))
+        {
+            foreach (var field in part.GetType().GetFields(BindingFlags.Public | BindingFlags.Instance))
+            {
+                if (!info.Options.IncludeFields && !field.IsDefined(typeof(JsonIncludeAttribute))
+                    && !field.IsDefined(typeof(JsonIgnoreAttribute)))
+                {
+                    yield return ($"{part.GetType().Name}.{field.Name}", field.GetValue(part));
+                }
+            }
+        }
+    }
+
+    /// <summary>Returns each part of a value that is written as a JSON object, with the contract by which it is written.</summary>
+    private static IEnumerable<(object Part, JsonTypeInfo Info)> ObjectsIn(object? value, JsonTypeInfo declared)
+    {
+        var seen = new HashSet<object>(ReferenceEqualityComparer.Instance);
+        var left = new Stack<(object? Value, JsonTypeInfo? Declared)>([(value, declared)]);
+        while (left.TryPop(out var next))
+        {
+            if (next is not ({ } part, { Kind: not JsonTypeInfoKind.None } info) || !seen.Add(part))
+            {
+                continue;
+            }
+
+            var type = part.GetType();
+            if (info.PolymorphismOptions?.DerivedTypes.Any(one => one.DerivedType == type && one.TypeDiscriminator is not null) == true)
+            {
+                info = InfoOf(type, info.Options) ?? info;
+            }
+
+            if (info.Kind == JsonTypeInfoKind.Object)
+            {
+                yield return (part, info);
+            }
+
+            foreach (var inner in PartsOf(part, info))
+            {
+                left.Push(inner);
+            }
+        }
+    }
 
     private static IEnumerable<(object? Value, JsonTypeInfo? Declared)> PartsOf(object value, JsonTypeInfo info)
     {

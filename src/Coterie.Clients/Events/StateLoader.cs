@@ -9,8 +9,11 @@ internal sealed class StateLoader<T>(EventTable table, EventCodec<T> codec, ILog
 {
     private const int SnapshotLengthMax = 1024 * 1024;
 
+    /// <summary>A load of this many events then reads those that were appended meanwhile.</summary>
+    private const int LongLoad = 1_000;
+
     /// <remarks>
-    /// The version is read first, and no later one is included. Otherwise a state could have events from before a masking with a version
+    /// The version is read first, and no later marker is passed. Otherwise a state could have events from before a masking with a version
     /// from after it, and a snapshot or a command could store the masked data again. For the same reason, all reads are at QUORUM.
     /// </remarks>
     public async Task<(TState State, long Version)> LoadAsync<TState>(
@@ -29,6 +32,16 @@ internal sealed class StateLoader<T>(EventTable table, EventCodec<T> codec, ILog
         await foreach (var row in table.ReadAsync(later, table.Quorum, cancellationToken))
         {
             state = row.IsEvent() ? aggregate.Apply(state, codec.Map(row).Data) : state;
+        }
+
+        if (later.Count >= LongLoad)
+        {
+            // Without this, the stream's other writers could make every snapshot and every command fail, since both need its version.
+            var newest = table.ReadAsync(new StreamSlice(stream, version + 1, LongLoad), table.Quorum, cancellationToken);
+            await foreach (var row in newest.TakeWhile(static row => row.IsEvent()))
+            {
+                (state, version) = (aggregate.Apply(state, codec.Map(row).Data), version + 1);
+            }
         }
 
         if (later.Count >= snapshots?.Every)
@@ -70,12 +83,12 @@ internal sealed class StateLoader<T>(EventTable table, EventCodec<T> codec, ILog
                 throw new JsonException($"It has {json.Length} characters, and the limit is {SnapshotLengthMax}");
             }
 
-            if (JsonLosses.InWriting(state, policy.Json) is { } loss)
+            var read = JsonSerializer.Deserialize(json, policy.Json)!;
+            if ((JsonLosses.InWriting(state, policy.Json) ?? JsonLosses.InFields(state, read, policy.Json)) is { } loss)
             {
                 throw new JsonException($"It would lose content: {loss}");
             }
 
-            var read = JsonSerializer.Deserialize(json, policy.Json)!;
             if (json == "{}" || read?.GetType() != state?.GetType() || JsonSerializer.Serialize(read!, policy.Json) != json)
             {
                 throw new JsonException("It would be read with other values. Does a property lack a setter?");

@@ -186,7 +186,9 @@ internal sealed class StreamDelivery<T>(EventSubscription<T> subscription, Event
         if (!Parked.TryAddFailure(parked.Stream))
         {
             throw new InvalidOperationException(
-                $"The stream {parked.Stream} cannot be parked, because its shard has {subscription.MaxParked} parked streams", failure);
+                $"The stream {parked.Stream} cannot be parked, because its shard has {subscription.MaxParked} parked streams. "
+                + "If they belong to another store on this table, leave them out with the subscription's Streams or Types",
+                failure);
         }
 
         // Retry until the parked stream is stored. Its records are skipped from now on, so no checkpoint may pass them before that.

@@ -68,7 +68,7 @@ internal sealed class SubscriptionRun<T>(EventSubscription<T> subscription, Even
         {
             // The expired records may include a break. The period shows every break up to the number that was read before it.
             var newest = (await _db.RetryAsync(() => _feed.ShardsAsync(end), end)).ElementAtOrDefault(shard)?.Newest;
-            var period = await _db.RetryAsync(() => _feed.PeriodAsync(tableId, end), end);
+            var period = (await _db.RetryAsync(() => _feed.StateAsync(tableId, end), end))?.Period;
             if (period != (state.Record?.TableId == tableId ? state.Record.Period : 0))
             {
                 return null;
@@ -86,7 +86,7 @@ internal sealed class SubscriptionRun<T>(EventSubscription<T> subscription, Even
         while (true)
         {
             var state = await _tables.RebuildStateAsync(stop);
-            var period = await _feed.PeriodAsync(tableId, stop) ?? 0;
+            var period = (await _feed.StateAsync(tableId, stop))?.Period ?? 0;
             if (state.Unfinished is { IsReset: true } unfinished && unfinished.TableId == tableId && unfinished.Period == period)
             {
                 return (state.Generation, unfinished);

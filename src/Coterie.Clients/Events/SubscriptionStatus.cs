@@ -11,7 +11,8 @@ public sealed record SubscriptionStatus
 
     /// <summary>
     /// The age of the oldest record of the feed that is not handled, or the time for which a rebuild has been due. Null if that is unknown:
-    /// the subscription has never run, or its next records have expired or are behind a break. Parked streams do not count.
+    /// the subscription has never run, the feed is off, or the next records have expired or are behind a break.
+    /// Parked streams do not count.
     /// </summary>
     public TimeSpan? Lag { get; init; }
 

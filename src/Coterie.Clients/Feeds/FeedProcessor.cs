@@ -117,7 +117,7 @@ public sealed class FeedProcessor<[DynamicallyAccessedMembers(TypeShape.Members)
 
     /// <summary>
     /// Returns the age of the oldest record after the stored checkpoints, or for how long a rebuild has been due. It is null if there are
-    /// no checkpoints, or the feed refuses one.
+    /// no checkpoints, or the feed refuses one or is off.
     /// </summary>
     internal async Task<(bool NeedsRebuild, TimeSpan? Lag)> LagAsync(CancellationToken cancellationToken)
     {
@@ -127,6 +127,11 @@ public sealed class FeedProcessor<[DynamicallyAccessedMembers(TypeShape.Members)
         if (stored.Count == 0 || due.Count > 0)
         {
             return (true, due.Max(shard => (TimeSpan?)AgeOf(shard.Written)));
+        }
+
+        if (await feed.StateAsync(tableId, cancellationToken) is { IsOn: false })
+        {
+            return (false, null);
         }
 
         try

@@ -155,13 +155,13 @@ public sealed class FeedReader<[DynamicallyAccessedMembers(TypeShape.Members)] T
         return ids is [var id] ? id : null;
     }
 
-    /// <summary>Returns the feed's period, which rises with each break; null if the table is gone or the node is before 0.13.0.</summary>
-    internal async Task<int?> PeriodAsync(Guid tableId, CancellationToken cancellationToken)
+    /// <summary>Returns null if the table is gone, or the node is before 0.13.0.</summary>
+    internal async Task<FeedState?> StateAsync(Guid tableId, CancellationToken cancellationToken)
     {
         try
         {
-            CqlStatement select = $"SELECT period FROM system.feed_periods WHERE table_id = {tableId}";
-            return await db.QueryFirstOrDefaultAsync<int?>(select, new() { Consistency = Consistency.Serial }, cancellationToken);
+            CqlStatement select = $"SELECT period, is_on FROM system.feed_periods WHERE table_id = {tableId}";
+            return await db.QueryFirstOrDefaultAsync<FeedState>(select, new() { Consistency = Consistency.Serial }, cancellationToken);
         }
         catch (InvalidRequestException)
         {

@@ -165,7 +165,8 @@ internal sealed class Execution
 
         if (code is ErrorCode.Protocol or ErrorCode.BadCredentials or ErrorCode.FunctionFailure or (>= ErrorCode.Syntax and <= ErrorCode.AlreadyExists))
         {
-            var isUnqualified = Request.Shape.Tables.Exists(static table => table.Keyspace is null);
+            var isUnqualified = Request.Shape.Tables.Exists(static table => table.Keyspace is null)
+                || error.Message.StartsWith("No keyspace has been specified", StringComparison.Ordinal);
             var advice = code == ErrorCode.Syntax && error.Message.Contains("unexpected '?'", StringComparison.Ordinal)
                 ? $". Each interpolated value becomes a '?'. Use {nameof(CqlName)} for a name, and {nameof(CqlStatement)} for a part"
                 : "";

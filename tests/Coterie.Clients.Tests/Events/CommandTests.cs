@@ -80,6 +80,29 @@ public sealed class CommandTests(Database database) : EventFixture(database, isL
     }
 
     [Fact]
+    public async Task A_command_on_a_long_stream_succeeds_although_another_client_appends_during_each_load()
+    {
+        await using var db = new CoterieClient(Options);
+        var (other, loads) = (new EventStore<AccountEvent>(db, AccountJson.Default.AccountEvent), 0);
+        await PayAsync("a", [13, .. new int[999]]);
+
+        var result = await Store.ExecuteAsync("a", StoredBalance with { Apply = AppendAndApply }, static sum => [new Paid(-sum)]);
+
+        Assert.True(result is { Version: 1_002, Events: [Paid(-14)] });
+        Assert.Equal((1, 1), (loads, await CountSnapshotsAsync("a")));
+
+        int AppendAndApply(int sum, AccountEvent next)
+        {
+            if (next is Paid(13) && ++loads < 5)
+            {
+                other.AppendAsync("a", [new Paid(1)]).Wait();
+            }
+
+            return Balance.Apply(sum, next);
+        }
+    }
+
+    [Fact]
     public async Task A_state_that_would_not_come_back_whole_gets_no_snapshot()
     {
         await PayAsync("a", 1, 2);

@@ -31,6 +31,7 @@ public abstract class ErasureTests(Database database, bool isLeaderBased) : Even
             () => Store.FindAsync("a", Guid.NewGuid()),
             () => Store.VersionAsync("a"),
             () => Store.FoldAsync("a", 0, Balance.Apply),
+            () => Store.FoldAsync("a", 0, Balance.Apply, after: marker - 1),
             () => Store.ReadAsync("a").ToListAsync().AsTask(),
             () => Store.ReadBackwardsAsync("a").ToListAsync().AsTask(),
             () => Store.ReadBackwardsAsync("a", from: 1).ToListAsync().AsTask(),
@@ -69,17 +70,29 @@ public abstract class ErasureTests(Database database, bool isLeaderBased) : Even
     }
 
     [Fact]
-    public async Task A_load_that_races_with_a_masking_stores_no_snapshot()
+    public async Task A_fold_does_not_continue_from_a_state_that_has_data_which_was_masked_since()
     {
-        await PayAsync("a", 13, 1, 1);
-        var paged = new EventStore<AccountEvent>(Db, AccountJson.Default.AccountEvent, options: new() { PageSize = 1 });
+        await PayAsync("a", 1, 13);
+        await MaskAsync("a", 13);
 
-        Assert.Equal((15, 3), await paged.LoadAsync("a", StoredBalance with { Apply = MaskAndApply }));
-        Assert.Equal((2, 4), await Store.LoadAsync("a", StoredBalance));
+        await Assert.ThrowsAsync<InvalidOperationException>(() => Store.FoldAsync("a", 14, Balance.Apply, after: 2));
+        Assert.Equal((1, 3), await Store.FoldAsync("a", 1, Balance.Apply, after: 1));
+    }
+
+    [Theory]
+    [InlineData(3, 1)]
+    [InlineData(1_000, 500)]
+    public async Task A_load_that_races_with_a_masking_stores_no_snapshot(int events, int pageSize)
+    {
+        await PayAsync("a", [13, 2, .. new int[events - 2]]);
+        var paged = new EventStore<AccountEvent>(Db, AccountJson.Default.AccountEvent, options: new() { PageSize = pageSize });
+
+        Assert.Equal((15, events), await paged.LoadAsync("a", StoredBalance with { Apply = MaskAndApply }));
+        Assert.Equal((2, events + 1), await Store.LoadAsync("a", StoredBalance));
 
         int MaskAndApply(int sum, AccountEvent next)
         {
-            MaskAsync("a", 13).Wait();
+            (next is Paid(13) ? MaskAsync("a", 13) : Task.CompletedTask).Wait();
             return Balance.Apply(sum, next);
         }
     }

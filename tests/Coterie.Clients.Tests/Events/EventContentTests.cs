@@ -37,6 +37,28 @@ public sealed class EventContentTests(Database database) : EventFixture(database
     }
 
     [Fact]
+    public async Task An_event_with_a_value_in_a_field_that_is_not_stored_is_refused()
+    {
+        var error = await Assert.ThrowsAsync<ArgumentException>(() => AppendAsync(new Fields { Lost = 1 }));
+        Assert.Contains("Fields.Lost", error.Message, StringComparison.Ordinal);
+        await Assert.ThrowsAsync<ArgumentException>(() => AppendAsync(new Holder<Fields[]>([new Fields { Lost = 1 }])));
+
+        Assert.Equal(1, await AppendAsync(new Fields { Included = 1, Ignored = 1 }));
+    }
+
+    [Fact]
+    public void A_filter_for_a_concrete_base_type_takes_its_events_although_they_have_no_name()
+    {
+        var codec = new EventCodec<Order>(JsonOf<Order>(), null, null, _ => { });
+        EventRow[] rows = [RowOf(new Order()), RowOf(new RushOrder())];
+
+        Assert.Equal(rows, Array.FindAll(rows, codec.FilterOf([typeof(Order)])));
+        Assert.Equal([rows[1]], Array.FindAll(rows, codec.FilterOf([typeof(RushOrder)])));
+
+        EventRow RowOf(Order order) => new("a", 1, null, null, codec.Serialize(order));
+    }
+
+    [Fact]
     public void An_event_that_is_stored_whole_but_read_with_other_values_is_reported_once()
     {
         var reported = new List<Type>();
@@ -132,6 +154,22 @@ public sealed class EventContentTests(Database database) : EventFixture(database
 
     [JsonDerivedType(typeof(Credit))]
     private record Unnamed;
+
+    [JsonDerivedType(typeof(RushOrder), "rush")]
+    private record Order;
+
+    private sealed record RushOrder : Order;
+
+    private sealed class Fields
+    {
+        public int Lost;
+
+        [JsonInclude, JsonPropertyName("other")]
+        public int Included;
+
+        [JsonIgnore]
+        public int Ignored;
+    }
 
     private sealed record Holder<T>(T Value);
 

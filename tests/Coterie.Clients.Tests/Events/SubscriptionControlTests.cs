@@ -73,7 +73,9 @@ public sealed class SubscriptionControlTests(Database database) : SubscriptionFi
         Failing.TryRemove(13, out _);
         await elsewhere.RetryParkedAsync();
         await WaitAsync("a", 1);
-        await elsewhere.SkipAsync("a", (await ParkedAsync("a", 3)).Version + 1);
+        var parked = await ParkedAsync("a", 3);
+        await Assert.ThrowsAsync<ArgumentException>(() => elsewhere.SkipAsync("a", parked.Version));
+        await elsewhere.SkipAsync("a", parked.Version + 1);
         await WaitAsync("a", 3);
         Assert.True(Markers.ToArray() is [("a", 2, MarkerKind.Skipped)]);
 
@@ -94,6 +96,17 @@ public sealed class SubscriptionControlTests(Database database) : SubscriptionFi
         Failing.Clear();
         await WaitAsync("a", 1);
         Assert.Equal([1], VersionsOf("a"));
+    }
+
+    [Fact]
+    public async Task The_lag_is_unknown_while_the_feed_is_off()
+    {
+        await StartAsync();
+        await UntilAsync(async () => await Subscription.StatusAsync() is { IsRebuilding: false, Lag.Ticks: 0 });
+
+        await Db.ExecuteAsync($$"""ALTER TABLE events WITH feed = {}""");
+
+        Assert.Null((await Subscription.StatusAsync()).Lag);
     }
 
     [Fact]

@@ -28,8 +28,14 @@ internal static class SchemaRows
     public static IEnumerable<SystemRow> FeedPeriods(SystemSource source) =>
         from keyspace in source.Metadata.Keyspaces.Values
         from table in keyspace.Tables.Values
-        where table.Options.Feed is not null
-        select new SystemRow { ["table_id"] = SystemValue.Uuid(table.Id), ["period"] = SystemValue.Int(table.Options.Feed!.Period) };
+        let feed = table.Options.Feed
+        where feed is not null
+        select new SystemRow
+        {
+            ["table_id"] = SystemValue.Uuid(table.Id),
+            ["is_on"] = SystemValue.Boolean(feed.IsOn),
+            ["period"] = SystemValue.Int(feed.Period),
+        };
 
     public static IEnumerable<SystemRow> Columns(SystemSource source) =>
         All(source.Metadata).SelectMany(k => k.VisibleTables).SelectMany(t => t.Columns.Select(c => Column(t, c)));
