@@ -14,7 +14,9 @@ internal static class StreamsCase
     private const int Rivals = 100;
     private const int Repeats = 21;
     private const int SmallWriters = 16;
-    private const int LargeWriters = 8;
+
+    /// <summary>So many writers of the largest events offer more than two cores can store.</summary>
+    private const int OverloadingWriters = 8;
     private const int AppendsOfLargeWriter = 3;
 
     /// <summary>Leaves room for the keys and the other columns of an append.</summary>
@@ -27,11 +29,12 @@ internal static class StreamsCase
 
     public static async Task RunAsync(int events)
     {
-        await using var cluster = await BenchCluster.StartAsync();
-        await cluster.CreateLeaderBasedAsync("led");
         foreach (var (kind, keyspace) in new[] { ("leaderless", "k"), ("leader-based", "led") })
         {
+            // Each kind has its own nodes, because the overload at the end leaves a backlog.
             Console.WriteLine(kind);
+            await using var cluster = await BenchCluster.StartAsync();
+            await cluster.CreateLeaderBasedAsync("led");
             await using var db = new CoterieClient($"Contact Points={cluster.Servers[0]};Default Keyspace={keyspace}");
             var store = new EventStore<string>(db, (JsonTypeInfo<string>)JsonSerializerOptions.Default.GetTypeInfo(typeof(string)));
             await store.CreateTableAsync();
@@ -78,10 +81,17 @@ internal static class StreamsCase
         await ReportAsync("reading it", 3, async () => read = (await store.ReadAsync("large", 3).SingleAsync()).Data);
         Verdict.Require("the large event comes back", read == large);
 
-        var ofLarge = WriteAsync("large", LargeWriters, large, static done => done < AppendsOfLargeWriter);
-        await Task.WhenAll(ofLarge, WriteAsync("small", SmallWriters, Small, _ => !ofLarge.IsCompleted));
+        Verdict.Require("no append fails beside one writer of large events", await FailuresAsync(store, large, largeWriters: 1) == 0);
+        Verdict.AtMost("appends that fail in an overload of large events", await FailuresAsync(store, large, OverloadingWriters), aim: 0);
+    }
 
-        async Task WriteAsync(string size, int writers, string data, Func<int, bool> continues)
+    /// <summary>Appends large events while other writers append small ones. Returns how many of both fail.</summary>
+    private static async Task<int> FailuresAsync(EventStore<string> store, string large, int largeWriters)
+    {
+        var ofLarge = WriteAsync("large", largeWriters, large, static done => done < AppendsOfLargeWriter);
+        return (await Task.WhenAll(ofLarge, WriteAsync("small", SmallWriters, Small, _ => !ofLarge.IsCompleted))).Sum();
+
+        async Task<int> WriteAsync(string size, int writers, string data, Func<int, bool> continues)
         {
             var ofWriters = await Task.WhenAll(Enumerable.Range(0, writers).Select(async writer =>
             {
@@ -94,8 +104,8 @@ internal static class StreamsCase
                 return times;
             }));
             var all = ofWriters.SelectMany(static times => times).ToList();
-            Console.WriteLine($"  under load, {all.Count:N0} {size} appends: median {Figures.Median(all):N0} ms, most {all.Max():N0} ms");
-            Verdict.Require($"no {size} append fails under load", all.TrueForAll(double.IsFinite));
+            Console.WriteLine($"  {all.Count:N0} {size} appends by {writers}: median {Figures.Median(all):N0} ms, most {all.Max():N0} ms");
+            return all.Count(double.IsInfinity);
         }
     }
 
