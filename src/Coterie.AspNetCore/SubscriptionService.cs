@@ -7,7 +7,7 @@ namespace Coterie.AspNetCore;
 internal sealed class SubscriptionService<T, THandler>(EventSubscription<T> subscription, IServiceProvider services) : BackgroundService
     where THandler : IEventHandler<T>
 {
-    /// <summary>Taken before the host serves, so that its first requests are after "now" if this instance begins the subscription.</summary>
+    /// <summary>"Now", if this instance begins the subscription. It is taken before the host serves its first requests.</summary>
     private readonly DateTimeOffset _began = EventTable.Now(subscription.Time);
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)

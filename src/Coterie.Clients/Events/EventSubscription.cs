@@ -190,7 +190,8 @@ public sealed class EventSubscription<T>(EventStore<T> store, string name)
 
         if (await Tables.FindParkedAsync(stream, cancellationToken) is { } parked && parked.Version >= version)
         {
-            throw new ArgumentException($"Version {version} of {stream} was handled. It is parked at {parked.Version + 1}", nameof(version));
+            throw new ArgumentException(
+                $"Version {version} of the stream {stream} was handled. The event that fails is {parked.Version + 1}", nameof(version));
         }
 
         await Skips.AddAsync(row, cancellationToken);
