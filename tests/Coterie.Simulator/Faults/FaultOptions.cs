@@ -91,7 +91,7 @@ public sealed record FaultOptions
     /// <summary>The weight of setting all replication factors to between <see cref="CopiesMin"/> and <see cref="CopiesMax"/>.</summary>
     public int Alter { get; init; }
 
-    /// <summary>The weight of killing a node and restarting it in one of the first <see cref="Racks"/> racks.</summary>
+    /// <summary>The weight of killing a node and restarting it in another of the first <see cref="Racks"/> racks.</summary>
     public int ChangeRack { get; init; }
 
     /// <summary>The weight of limiting one direction of a link to some kilobytes per second.</summary>

@@ -18,6 +18,8 @@ namespace Coterie.Simulator.Faults;
 /// An acknowledged write is on a majority, so a copy remains.</item>
 /// <item>A majority of each Raft group remains: one of three or four may be lost, two of five. Only a majority can replace members.</item>
 /// <item>Both rules hold for current and future replicas, since the next metadata entry may make the future ones current.</item>
+/// <item>A Raft group changes one member at a time, so its voters may be any mix of its old and new members. Their losses count together,
+/// against the smaller of its two sizes.</item>
 /// <item>The voters that are neither lost nor leaving outnumber the lost nodes that may still vote or become voters. Otherwise no majority
 /// could decide the removal.</item>
 /// </list>
@@ -73,6 +75,7 @@ internal sealed class LossRule(SimulatedCluster cluster, bool sparesDatacenters)
         var lost = Lost(metadata).Append(id).ToHashSet();
         var lacking = lost.Concat(IdsOf(_late.Keys, metadata)).Concat(metadata.Ring.Change is { Altered.IsEmpty: false } change ? change.Absent : []).ToHashSet();
         return CanVote(metadata, lost, leaver: null)
+            && (metadata.Ring.Leaders?.Groups.Values ?? []).All(roster => KeepsMajority(roster, lost))
             && metadata.Stored.Values.All(keyspace => PlacedRange.AllOf(metadata, keyspace).SelectMany(SidesOf).All(side => keyspace.IsLeaderBased
                 ? side.Count(one => !lost.Contains(one.Id)) >= ReplicaCounts.Majority(side.Count)
                 : QuorumsOf(side).All(all => all.Count(one => lacking.Contains(one.Id)) < ReplicaCounts.Majority(all.Count()))));
@@ -125,6 +128,12 @@ internal sealed class LossRule(SimulatedCluster cluster, bool sparesDatacenters)
             (BatchesOf(node).Count > 0, "with batches that it keeps"),
         ];
         return situations.Where(static situation => situation.IsMet).Select(static situation => $"given up {situation.Name}");
+    }
+
+    private static bool KeepsMajority(RaftRoster roster, HashSet<NodeId> lost)
+    {
+        var size = Math.Min(roster.In(roster.Present).Count(), roster.In(roster.Wanted).Count());
+        return !roster.IsMoving || size - lost.Count(roster.Has) >= ReplicaCounts.Majority(size);
     }
 
     private static IEnumerable<IReadOnlyList<NodeInfo>> SidesOf(PlacedRange range) => new[] { range.Present, range.ToCome, range.Later }.OfType<IReadOnlyList<NodeInfo>>();

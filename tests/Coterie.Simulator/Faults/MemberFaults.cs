@@ -88,7 +88,8 @@ internal sealed class MemberFaults(FaultPlan plan, SimulatedCluster cluster, Fau
     public void ChangeRack(SimulatedNode node)
     {
         plan.Crash(node, silent: false);
-        node.Rack = $"rack{random.Next(options.Racks) + 1}";
+        var others = Enumerable.Range(1, options.Racks).Select(static number => $"rack{number}").Where(rack => rack != node.Rack).ToList();
+        node.Rack = others[random.Next(others.Count)];
         plan.Note($"carried {node.Machine.Name} to {node.Rack}");
     }
 
