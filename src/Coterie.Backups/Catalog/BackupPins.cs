@@ -6,6 +6,8 @@ namespace Coterie.Backups.Catalog;
 /// <summary>Keeps a backup from being deleted while any cluster reads it.</summary>
 /// <remarks>
 /// A reader and a deleter each write a marker, and then list the markers. At least one of them sees the other's, and gives way.
+/// A backup that is listed as complete must be readable, although a deleter may have died after writing its marker. So that marker counts
+/// only once the backup is marked as unusable, and the deleter looks for readers again after that.
 /// Markers expire by the store's clock, so that a crash does not keep a backup for ever and a node's wrong clock ends no pin.
 /// </remarks>
 internal sealed class BackupPins(IdSource ids, TimeProvider time)
@@ -39,16 +41,20 @@ internal sealed class BackupPins(IdSource ids, TimeProvider time)
         var pin = new Pin(catalog.Store, marker, time);
         try
         {
-            return await SeesAsync(catalog.Store, folder, marker, Deleting, cancellationToken)
-                || await catalog.FindAsync(folder, cancellationToken) is null
-                ? throw new BackupException($"the backup {folder} is being deleted: choose another")
-                : pin;
+            // Look twice, because a deleter may remove the manifest and then the mark between the two reads of one look.
+            var isReadable = await SeesAsync(catalog.Store, folder, marker, Deleting, cancellationToken)
+                ? await IsCompleteAsync() && await IsCompleteAsync()
+                : await catalog.FindAsync(folder, cancellationToken) is not null;
+            return isReadable ? pin : throw new BackupException($"the backup {folder} is being deleted: choose another");
         }
         catch (Exception)
         {
             await pin.DisposeAsync();
             throw;
         }
+
+        async Task<bool> IsCompleteAsync() =>
+            await catalog.FindAsync(folder, cancellationToken) is { Origin: ManifestOrigin.Stored, Complete: true };
     }
 
     /// <summary>Deletes a backup, with the parts of all nodes. Pooled files stay until their nodes' next backup.</summary>
@@ -68,6 +74,12 @@ internal sealed class BackupPins(IdSource ids, TimeProvider time)
             // as complete.
             var stored = await catalog.FindAsync(folder, cancellationToken) is { Origin: ManifestOrigin.Stored } found ? found : null;
             await (stored is null ? Task.CompletedTask : catalog.SetUnusableAsync(stored, isUnusable: true, cancellationToken));
+            if (stored is not null && await SeesAsync(store, folder, marker, Reading, cancellationToken))
+            {
+                await (stored.Complete ? catalog.SetUnusableAsync(stored, isUnusable: false, cancellationToken) : Task.CompletedTask);
+                return false;
+            }
+
             await store.DeleteAsync([BackupLayout.Manifest(folder)], cancellationToken);
             await store.DeleteAsync(stored is null ? [] : [BackupLayout.UnusableMark(stored)], cancellationToken);
             foreach (var name in await store.ListFoldersAsync(folder, cancellationToken))

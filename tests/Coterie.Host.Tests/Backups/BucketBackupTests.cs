@@ -147,12 +147,35 @@ public sealed class BucketBackupTests : IDisposable
             rig.Bucket.Before = (_, _) => left-- != 0 ? Task.CompletedTask : readerBegins ? DeleteAsync() : PinAsync();
             await (readerBegins ? PinAsync() : DeleteAsync());
             Assert.NotEqual(isPinned, isDeleted);
+            left = -1;
+            Assert.Equal(isPinned, await rig.Catalog.FindAsync("a", Cancel) is { Complete: true });
             outcomes.Add(isPinned);
 
             async Task DeleteAsync() => isDeleted = await rig.Pins.TryDeleteAsync(rig.Catalog, "a", Cancel);
 
             async Task PinAsync() =>
                 isPinned = await Record.ExceptionAsync(() => rig.Pins.PinAsync(rig.Catalog, "a", reader: null, Cancel)) is null;
+        }
+
+        Assert.Equal(2, outcomes.Count);
+    }
+
+    [Fact]
+    public async Task A_backup_can_be_read_while_it_is_listed_as_complete_wherever_its_deleter_has_died()
+    {
+        var outcomes = new HashSet<bool>();
+        for (var step = 0; step < 16; step++)
+        {
+            using var rig = new BackupRig();
+            await rig.BackUpAsync("a", 1, 1);
+            var left = step;
+            rig.Bucket.Before = (_, _) => left-- > 0 ? Task.CompletedTask : Task.FromException(new IOException("the deleter is dead"));
+            await Record.ExceptionAsync(() => rig.Pins.TryDeleteAsync(rig.Catalog, "a", Cancel));
+            left = int.MaxValue;
+
+            var isComplete = (await rig.Catalog.ListAsync(Cancel)).Any(backup => backup.Complete);
+            Assert.Equal(isComplete, await Record.ExceptionAsync(() => rig.Pins.PinAsync(rig.Catalog, "a", reader: null, Cancel)) is null);
+            outcomes.Add(isComplete);
         }
 
         Assert.Equal(2, outcomes.Count);
