@@ -34,7 +34,7 @@ internal static class JsonLosses
     /// <summary>Describes a public field that is not written, and so has another value after reading; null if none is found.</summary>
     public static string? InFields(object? value, object? read, JsonTypeInfo declared) =>
         UnwrittenFields(value, declared).Zip(UnwrittenFields(read, declared))
-            .Where(static pair => !Equals(pair.First.Value, pair.Second.Value))
+            .Where(static pair => !AreEqual(pair.First.Value, pair.Second.Value))
             .Select(static pair => $"the field {pair.First.Name} needs to be a property, or to have JsonInclude or JsonIgnore")
             .FirstOrDefault();
 
@@ -45,6 +45,9 @@ internal static class JsonLosses
         (JsonArray items, JsonArray { Count: > 0 } others) => items.Zip(others, InReading).Max(),
         _ => IsEmpty(again) && !IsEmpty(stored) ? stored!.GetPath() : null,
     };
+
+    private static bool AreEqual(object? one, object? other) => Equals(one, other)
+        || (one is IEnumerable items && other is IEnumerable others && items.Cast<object?>().SequenceEqual(others.Cast<object?>()));
 
     private static bool IsEmpty(JsonNode? node) => node?.ToJsonString() is null or "0" or "false" or "\"\"" or "[]" or "{}";
 

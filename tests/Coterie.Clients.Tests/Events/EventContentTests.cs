@@ -42,6 +42,7 @@ public sealed class EventContentTests(Database database) : EventFixture(database
         var error = await Assert.ThrowsAsync<ArgumentException>(() => AppendAsync(new Fields { Lost = 1 }));
         Assert.Contains("Fields.Lost", error.Message, StringComparison.Ordinal);
         await Assert.ThrowsAsync<ArgumentException>(() => AppendAsync(new Holder<Fields[]>([new Fields { Lost = 1 }])));
+        await Assert.ThrowsAsync<ArgumentException>(() => AppendAsync(new Fields { Items = { 1 } }));
 
         Assert.Equal(1, await AppendAsync(new Fields { Included = 1, Ignored = 1 }));
     }
@@ -163,6 +164,7 @@ public sealed class EventContentTests(Database database) : EventFixture(database
     private sealed class Fields
     {
         public int Lost;
+        public List<int> Items = [];
 
         [JsonInclude, JsonPropertyName("other")]
         public int Included;
