@@ -4,13 +4,11 @@ using Coterie.Tools.LoadGenerator;
 namespace Coterie.Bench;
 
 /// <summary>
-/// Compares the CPU time of a request with that of the last release, or of the program in COTERIE_BASELINE. Two clusters get equally many
-/// requests, so their memtables and caches fill in step. Their turns are short, so the host's other work slows both equally. Background
-/// threads count, except the runtime's compiler.
+/// Compares the CPU time of a request at full load with that of the <see cref="Baseline"/>. Two clusters get equally many
+/// requests, so their memtables and caches fill in step. Their turns are short, so the host's other work slows both equally.
 /// </summary>
 internal static class ReleaseCase
 {
-    private const string LastRelease = "0.12.0";
     private const int Turns = 10;
     private const int RequestsOfTurn = 5_000;
     private const int Rows = 100_000;
@@ -27,7 +25,6 @@ internal static class ReleaseCase
     private const double WholeRatioMax = 1.2;
 
     private const string ReadPool = "storage read";
-    private const string Compiler = ".NET Tiered";
 
     /// <summary>A node counts as warm once the JIT compiler takes less than this share of its time.</summary>
     private const double CompilingShareMax = 0.05;
@@ -42,9 +39,7 @@ internal static class ReleaseCase
     /// <param name="kinds">The requests to measure, in this order; all if empty.</param>
     public static async Task RunAsync(int rounds, string[] kinds)
     {
-        var baseline = Environment.GetEnvironmentVariable("COTERIE_BASELINE") is { Length: > 0 } named
-            ? named
-            : await Repository.ReleasedAsync(LastRelease);
+        var baseline = await Baseline.PathAsync();
         await using var ours = await BenchCluster.StartProgramAsync(CoterieCommand.Path);
         await using var theirs = await BenchCluster.StartProgramAsync(baseline);
         Side[] sides = [await PrepareAsync(ours), await PrepareAsync(theirs)];
@@ -101,56 +96,21 @@ internal static class ReleaseCase
             errors[side] += new LoadLoop(sides[side].Loads[kind]).Send(RequestsOfTurn, CancellationToken.None).Errors.Values.Sum();
         }
 
-        return [.. sides.Select((side, i) => CostSince(before[i], side.Cluster, errors[i]))];
-    }
-
-    private static Cost CostSince(Dictionary<string, (string Name, double Seconds)> before, BenchCluster cluster, long errors)
-    {
-        var used = cluster.Threads()
-            .Select(thread => (thread.Value.Name, Seconds: thread.Value.Seconds - before.GetValueOrDefault(thread.Key).Seconds))
-            .ToLookup(static thread => thread.Name.StartsWith(Compiler, StringComparison.Ordinal));
-        var (compiling, working) = (used[true].Sum(static one => one.Seconds), used[false].Sum(static one => one.Seconds));
-
-        // Numbered threads, such as those of the read pool, are reported as one.
-        var threads = used[false].Select(static thread => thread with { Name = thread.Name.TrimEnd([.. " 0123456789"]) });
-        return new Cost(Turns * RequestsOfTurn, errors, [.. threads]) { CompilingShare = compiling / working };
+        return [.. sides.Select((side, i) => Cost.Since(before[i], side.Cluster, Turns * RequestsOfTurn, errors[i]))];
     }
 
     // Judges the sum of the rounds, since a median would leave out the rounds with flushes and compactions.
     private static void Judge(string kind, List<Cost[]> rounds)
     {
         var (ours, theirs) = (Cost.Sum(rounds.ConvertAll(static one => one[0])), Cost.Sum(rounds.ConvertAll(static one => one[1])));
-        Console.WriteLine($"{kind}: µs on three nodes for each of {ours.Requests:N0} requests, in this build and in the baseline");
-        foreach (var name in ours.Threads.Concat(theirs.Threads).Select(static thread => thread.Name).Distinct().Order())
-        {
-            if (Math.Max(ours.Microseconds(name), theirs.Microseconds(name)) >= ours.Microseconds() / 200)
-            {
-                Console.WriteLine($"  {ours.Microseconds(name),7:F1} {theirs.Microseconds(name),7:F1}  {name}");
-            }
-        }
-
-        var ratios = rounds.Select(static one => $"{one[0].Microseconds() / one[1].Microseconds():F2}");
-        Console.WriteLine($"  {ours.Microseconds(),7:F1} {theirs.Microseconds(),7:F1}  in all; by round {string.Join(' ', ratios)}");
+        Cost.Print(kind, rounds);
         Verdict.Require($"no {kind} failed", ours.Errors + theirs.Errors == 0);
         var what = $"CPU time of one {kind}, against the baseline";
         Verdict.AtMost(what, ours.Microseconds() / theirs.Microseconds(), WholeRatioMax, aim: RatioMax);
-        Verdict.AtMost($"{what}, without the read pool", ours.SteadyMicroseconds / theirs.SteadyMicroseconds, RatioMax);
+        Verdict.AtMost($"{what}, without the read pool", Steady(ours) / Steady(theirs), RatioMax);
+
+        static double Steady(Cost cost) => cost.Microseconds() - cost.Microseconds(ReadPool);
     }
 
     private sealed record Side(BenchCluster Cluster, Dictionary<string, LoadOptions> Loads);
-
-    private sealed record Cost(long Requests, long Errors, List<(string Name, double Seconds)> Threads)
-    {
-        public double CompilingShare { get; init; }
-
-        public double SteadyMicroseconds => Microseconds() - Microseconds(ReadPool);
-
-        public static Cost Sum(List<Cost> costs) => new(
-            costs.Sum(static cost => cost.Requests), costs.Sum(static cost => cost.Errors),
-            [.. costs.SelectMany(static cost => cost.Threads)]);
-
-        /// <summary>The CPU time for one request of the threads with this name, or of all.</summary>
-        public double Microseconds(string? name = null) =>
-            Threads.Where(thread => name is null || thread.Name == name).Sum(static thread => thread.Seconds) * 1e6 / Requests;
-    }
 }

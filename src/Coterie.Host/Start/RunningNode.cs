@@ -12,6 +12,7 @@ using Coterie.Host.Admin.History;
 using Coterie.Host.Admin.Peers;
 using Coterie.Host.Admin.Snapshots;
 using Coterie.Host.Backups;
+using Coterie.Host.Clocks;
 using Coterie.Host.Configuration;
 using Coterie.Host.Dynamo;
 using Coterie.Host.Network;
@@ -63,7 +64,7 @@ internal sealed partial class RunningNode : IAsyncDisposable
     private readonly DataDirectory _directory;
     private readonly KnownPeers _peers;
     private readonly WatchdogThread _watchdog;
-    private readonly TimeProvider _time = TimeProvider.System;
+    private readonly ProcessClock _time = new();
     private readonly ILogger _log;
     private ServiceStatusLine? _statusLine;
 
@@ -71,7 +72,7 @@ internal sealed partial class RunningNode : IAsyncDisposable
     {
         var descriptors = DescriptorBudget.Of(
             DescriptorBudget.SystemLimit() - SocketNetwork.DescriptorsOf(options.Cores), servesDynamo: options.Dynamo is not null);
-        var time = _time;
+        TimeProvider time = _time;
         _log = logging.CreateLogger<RunningNode>();
         _directory = directory;
         if (directory.MayRejoin(options.RejoinToken))
@@ -98,6 +99,7 @@ internal sealed partial class RunningNode : IAsyncDisposable
                 OpenFilesMax = descriptors.OpenTables,
                 Cores = options.Cores,
                 StoresOnDisk = options.NodesOnDisk,
+                Time = time,
             },
             RowMerge.Merge,
             logging.CreateLogger<RocksEngine>());

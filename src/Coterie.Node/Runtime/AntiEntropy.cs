@@ -52,7 +52,7 @@ internal sealed class AntiEntropy : IAsyncDisposable
         messenger.Register(repairs, Verb.TreeRepair, Verb.RestoreRows);
         messenger.Register(new TableMarksHandler(node.Leaves), Verb.TreeMarks);
         _builder = new MerkleTreeBuilder(
-            node.Engine, node.Writer, node.Leaves, _hasher, tables, horizons, node.Time, node.Options.Trees, counters,
+            node.Engine, node.Writer, node.Leaves, _hasher, tables, horizons, node.Time, clientsFirst, node.Options.Trees, counters,
             node.CreateLogger<MerkleTreeBuilder>());
     }
 

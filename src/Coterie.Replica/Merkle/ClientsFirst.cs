@@ -3,7 +3,7 @@ using Coterie.Model.Threading;
 namespace Coterie.Replica.Merkle;
 
 /// <summary>
-/// Throttles reads for other replicas' repair and streaming to a quarter of one thread while this replica serves clients. Without client
+/// Throttles reads for repair, streaming and Merkle trees to a quarter of one thread while this replica serves clients. Without client
 /// requests they run at full speed.
 /// </summary>
 /// <remarks>
@@ -43,7 +43,7 @@ public sealed class ClientsFirst(TimeProvider time, Func<long> served)
 
     public Work Begin() => new(Now, served());
 
-    /// <summary>Records that a read for repair or streaming has finished, and returns how long to delay its reply.</summary>
+    /// <summary>Records that a read has finished, and returns how long to delay its reply, or the next read.</summary>
     public TimeSpan End(Work work)
     {
         if (served() == work.Served)

@@ -12,7 +12,7 @@ internal sealed class LeafDifferences(
     WrittenKeys log, MerkleLeaves leaves, LiveTables tables, TimeProvider time, MerkleCounters counters, Action<Exception> failed)
     : IDisposable
 {
-    private const int KeysPerStep = 128;
+    private const int KeysPerStep = 64;
 
     /// <summary>
     /// The most steps that run at once. Several are worthwhile because each row that is not cached costs a disk read. The I/O
@@ -34,8 +34,15 @@ internal sealed class LeafDifferences(
     private int KeysLeft => Math.Max(0, _positions.Count - Volatile.Read(ref _taken));
 
     /// <summary>Applies the remaining keys on the I/O pool. Returns false if the pool was full; a later call continues.</summary>
-    public async Task<bool> TryApplyAsync(IStorageEngine engine)
+    /// <param name="pace">Null to run at full speed.</param>
+    public async Task<bool> TryApplyAsync(IStorageEngine engine, UpdatePace? pace)
     {
+        while (KeysLeft > KeysPerStep && pace is { IsRelaxed: true } && StorageWork<bool>.TryRun(engine, Step) is { } step)
+        {
+            await step;
+            await pace.PauseAsync();
+        }
+
         await Task.WhenAll(Enumerable.Range(0, Math.Min(LanesMax, 1 + (KeysLeft / KeysPerStep))).Select(_ => RunLaneAsync(engine)));
         if (KeysLeft == 0)
         {

@@ -55,8 +55,9 @@ public sealed class LeafHasher : IAsyncDisposable
     /// <summary>Completes when the hashes of all tracked leaves include every write that was durable before the call.</summary>
     /// <param name="select">Chooses the leaves to read whole, once earlier updates have ended.</param>
     /// <param name="budget">The limit on reading those, in units of <see cref="LeafReading.Cost"/>.</param>
+    /// <param name="clientsFirst">Slows a background update down while clients are served; null to run at full speed.</param>
     /// <returns>Null if the node is overloaded or stopping. The hashes of tracked leaves may then be out of date.</returns>
-    internal async Task<Rehashed?> TryUpdateAsync(Func<IReadOnlyList<LeafView>> select, long budget)
+    internal async Task<Rehashed?> TryUpdateAsync(Func<IReadOnlyList<LeafView>> select, long budget, ClientsFirst? clientsFirst = null)
     {
         try
         {
@@ -67,7 +68,8 @@ public sealed class LeafHasher : IAsyncDisposable
 
             var updatesBefore = Volatile.Read(ref _updates);
             using var turn = await TakeTurnAsync();
-            if (!await TryApplyDifferencesAsync())
+            var pace = clientsFirst is null ? null : new UpdatePace(clientsFirst, _time, () => Volatile.Read(ref _waiting) > 1);
+            if (!await TryApplyDifferencesAsync(pace))
             {
                 return null;
             }
@@ -76,7 +78,7 @@ public sealed class LeafHasher : IAsyncDisposable
             // the keys that this call needs.
             DropDifferences();
             var views = select();
-            return views.Count == 0 && _lastTaken > updatesBefore ? default(Rehashed) : await TryUpdateAsync(views, budget);
+            return views.Count == 0 && _lastTaken > updatesBefore ? default(Rehashed) : await TryUpdateAsync(views, budget, pace);
         }
         catch (OperationCanceledException)
         {
@@ -106,7 +108,7 @@ public sealed class LeafHasher : IAsyncDisposable
         }
     }
 
-    private async Task<Rehashed?> TryUpdateAsync(IReadOnlyList<LeafView> views, long budget)
+    private async Task<Rehashed?> TryUpdateAsync(IReadOnlyList<LeafView> views, long budget, UpdatePace? pace)
     {
         try
         {
@@ -118,12 +120,12 @@ public sealed class LeafHasher : IAsyncDisposable
 
             _lastTaken = update;
             _differences = new LeafDifferences(log, _leaves, _tables, _time, _counters, ReadFailed);
-            if (!await TryApplyDifferencesAsync())
+            if (!await TryApplyDifferencesAsync(pace))
             {
                 return null;
             }
 
-            var rehashed = await RehashAsync(log.After, views, budget);
+            var rehashed = await RehashAsync(log.After, views, budget, pace);
             DropDifferences();
             return rehashed;
         }
@@ -136,7 +138,7 @@ public sealed class LeafHasher : IAsyncDisposable
         }
     }
 
-    private Task<bool> TryApplyDifferencesAsync() => _differences?.TryApplyAsync(_engine) ?? Task.FromResult(true);
+    private Task<bool> TryApplyDifferencesAsync(UpdatePace? pace) => _differences?.TryApplyAsync(_engine, pace) ?? Task.FromResult(true);
 
     private void DropDifferences()
     {
@@ -144,12 +146,17 @@ public sealed class LeafHasher : IAsyncDisposable
         _differences = null;
     }
 
-    private async Task<Rehashed> RehashAsync(IStorageReader snapshot, IReadOnlyList<LeafView> views, long budget)
+    private async Task<Rehashed> RehashAsync(IStorageReader snapshot, IReadOnlyList<LeafView> views, long budget, UpdatePace? pace)
     {
         var rewrites = new List<LeafRewrite>();
         var (tried, rows, hashed) = (0, 0L, 0);
         for (var began = _time.GetTimestamp(); tried < views.Count && budget > 0 && _time.GetElapsedTime(began) < RehashTimeMax; tried++)
         {
+            if (tried > 0 && pace is not null)
+            {
+                await pace.PauseAsync();
+            }
+
             if (await TryReadAsync(snapshot, views[tried], budget) is { } reading)
             {
                 (rows, budget) = (rows + reading.RowsRead, budget - reading.Cost);

@@ -20,6 +20,7 @@ public sealed class MerkleTreeBuilder(
     LiveTables tables,
     Horizons horizons,
     TimeProvider time,
+    ClientsFirst clientsFirst,
     TreeOptions options,
     MerkleCounters counters,
     ILogger<MerkleTreeBuilder> logger) : BackgroundLoop
@@ -49,7 +50,8 @@ public sealed class MerkleTreeBuilder(
     private async Task<bool> UpdateAsync()
     {
         var budget = (long)(options.RowsPerSecond * options.Interval.TotalSeconds);
-        var update = hasher.TryUpdateAsync(() => leaves.TakeDirty(budget, table => !tables.IsLeaderBased(new StorageId(table))), budget);
+        var update = hasher.TryUpdateAsync(
+            () => leaves.TakeDirty(budget, table => !tables.IsLeaderBased(new StorageId(table))), budget, clientsFirst);
         return await update is not { } rehashed || rehashed.Tried > 0;
     }
 

@@ -49,7 +49,8 @@ public sealed partial class RocksEngine : IStorageEngine
         _compactions = new RocksCompactions(db, settings.TableFiles, _families, _space, _space.ReserveBytes, () => Flush());
         Ingestion = new RocksIngestion(db, Family(StorageArea.Data), settings.Families[(int)StorageArea.Data], options);
         Ingestion.TryClear();
-        _writer = new RocksWriter(db, _families, options.StallMax, _space, Ingestion, _compactions);
+        var checks = new SpaceChecks(options.FreeBytesMin, options.Time);
+        _writer = new RocksWriter(db, _families, options.StallMax, _space, checks, Ingestion, _compactions);
         _format = new RocksFormat(db, settings.Mark, LevelOf(marks), families[areas..], _space, new LaterAreas(db, settings.Families, _families));
         _snapshots = new RocksSnapshots(db, options.Path, _space);
         _commits = new CommitThread(_writer.Commit, _writer.Seal, options.SealAfter);

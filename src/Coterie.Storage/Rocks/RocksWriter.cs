@@ -12,8 +12,8 @@ namespace Coterie.Storage.Rocks;
 /// Folding: a row with many merge operands is occasionally rewritten whole, so that reads need not merge them (<see cref="MergeChains"/>).
 /// </remarks>
 internal sealed class RocksWriter(
-    nint db, nint[] families, TimeSpan stallMax, SpaceGuard space, RocksIngestion ingestion, RocksCompactions compactions)
-    : IDisposable
+    nint db, nint[] families, TimeSpan stallMax, SpaceGuard space, SpaceChecks checks, RocksIngestion ingestion,
+    RocksCompactions compactions) : IDisposable
 {
     /// <summary>The maximum number of rows whose merge operands are folded with the next batch. One batch rarely makes more rows due.</summary>
     private const int HighMax = 256;
@@ -60,9 +60,7 @@ internal sealed class RocksWriter(
             return Sync();
         }
 
-        var free = space.Free();
-        compactions.LimitToSpace(free);
-        if (space.Problem(free) is { } full && !(batch.MayUseReserve && space.HasRoomInReserve()))
+        if (checks.IsDue(batch.Bytes) && CheckSpace() is { } full && !(batch.MayUseReserve && space.HasRoomInReserve()))
         {
             return full;
         }
@@ -104,6 +102,15 @@ internal sealed class RocksWriter(
         rocksdb_writeoptions_set_sync(options, sync ? (byte)1 : (byte)0);
         rocksdb_writeoptions_set_no_slowdown(options, 1);
         return options;
+    }
+
+    private StorageFullException? CheckSpace()
+    {
+        var free = space.Free();
+        compactions.LimitToSpace(free);
+        var problem = space.Problem(free);
+        checks.Checked(isAmple: problem is null && space.IsAmple(free));
+        return problem;
     }
 
     // Writes the rows whose file was not ingested. The rest of their batch is applied, so it is too late to refuse it as "full".

@@ -26,13 +26,16 @@ internal sealed partial class SpaceGuard(string path, long freeBytesMin, Func<lo
     private readonly string _reserve = Path.Combine(path, ReserveFile);
     private readonly TrackedLock _proving = new();
 
-    /// <summary>The free space at the last successful test of the reserve; null if the test failed.</summary>
+    /// <summary>The most free space seen since the last test of the reserve; null if the test failed.</summary>
     private long? _provenAt;
 
     /// <summary>The reserves of all stores on the disk.</summary>
     public long ReserveBytes => stores * freeBytesMin;
 
-    /// <summary>The error if space is short, else null. Usually one system call, so it can run before every commit.</summary>
+    /// <summary>How often the reserve has been tested.</summary>
+    public long Tests { get; private set; }
+
+    /// <summary>The error if space is short, else null. Usually one system call.</summary>
     /// <param name="known">The result of <see cref="Free"/>, if the caller has just asked for it.</param>
     public StorageFullException? Problem(long? known = null)
     {
@@ -61,8 +64,10 @@ internal sealed partial class SpaceGuard(string path, long freeBytesMin, Func<lo
     /// <summary>The free space below which a disk of this size is running out. A small disk would otherwise be so while empty.</summary>
     public long RunningOutBytes(long size) => Math.Clamp(size / 4, 2 * ReserveBytes, RunningOutFactor * ReserveBytes);
 
-    private bool IsShort(long free) =>
-        free < ReserveBytes || (free < RunningOutFactor * ReserveBytes && free < ReserveBytes + (stores * unflushedBytes()));
+    /// <summary>Whether this much free space is far above the reserves and whatever the memtables hold.</summary>
+    public bool IsAmple(long free) => free >= RunningOutFactor * ReserveBytes;
+
+    private bool IsShort(long free) => !IsAmple(free) && free < ReserveBytes + (stores * unflushedBytes());
 
     private StorageFullException Full(string what) =>
         new(string.Create(CultureInfo.InvariantCulture, $"{what}; the last {ReserveBytes / 1024} KiB are not used, so that what is in memory can be written out."));
@@ -71,11 +76,15 @@ internal sealed partial class SpaceGuard(string path, long freeBytesMin, Func<lo
     {
         using (_proving.Enter())
         {
-            if (_provenAt is not { } before || Math.Abs(before - free) >= freeBytesMin / PartsOfReserve)
+            // Only a fall starts a test. Another store's test shows as a fall and a rise, which would otherwise start two.
+            if (_provenAt is { } most && most - free < freeBytesMin / PartsOfReserve)
             {
-                _provenAt = CanTake(freeBytesMin) ? free : null;
+                _provenAt = Math.Max(most, free);
+                return true;
             }
 
+            Tests++;
+            _provenAt = CanTake(freeBytesMin) ? free : null;
             return _provenAt is not null;
         }
     }

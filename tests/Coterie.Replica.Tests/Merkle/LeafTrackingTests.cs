@@ -32,6 +32,30 @@ public sealed class LeafTrackingTests
         Assert.Equal(0, again.Counters.RowsRead.Value);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_background_update_pauses_for_clients_until_it_is_awaited_or_late(bool isAwaited)
+    {
+        await using var replica = await HashedAsync();
+        await OverwriteAsync(replica, Enumerable.Range(0, 500), timestamp: 2);
+        var (before, served) = (replica.Counters.RowsRead.Value, 0);
+        var busy = new ClientsFirst(replica.Time, () =>
+        {
+            replica.Time.Advance(TimeSpan.FromMilliseconds(1));
+            return ++served;
+        });
+
+        var update = replica.Hasher.TryUpdateAsync(static () => [], budget: 0, busy);
+        Assert.Equal(2 * 64, replica.Counters.RowsRead.Value - before);
+
+        var comparison = isAwaited ? replica.Hasher.TryUpdateAsync(static () => [], budget: 0) : Task.CompletedTask;
+        replica.Time.Advance(TimeSpan.FromMilliseconds(isAwaited ? 10 : 500));
+        await Task.WhenAll(update, comparison).WaitAsync(TimeSpan.FromMinutes(1), TestContext.Current.CancellationToken);
+        Assert.Equal(2 * 500, replica.Counters.RowsRead.Value - before);
+        AssertHashIsTrue(replica);
+    }
+
     [Fact]
     public async Task After_a_crash_only_leaves_with_unsaved_hashes_are_read()
     {

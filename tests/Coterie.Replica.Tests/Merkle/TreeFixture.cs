@@ -204,7 +204,8 @@ internal sealed class TreeFixture : IMetadataView, IAsyncDisposable
     public async Task KeepUntilAsync(Func<bool> isSo)
     {
         await using var keeper = new MerkleTreeBuilder(
-            Engine, _writer, Leaves, Hasher, _tables, _horizons, Time, new TreeOptions(), Counters, NullLogger<MerkleTreeBuilder>.Instance);
+            Engine, _writer, Leaves, Hasher, _tables, _horizons, Time, new ClientsFirst(Time, static () => 0), new TreeOptions(), Counters,
+            NullLogger<MerkleTreeBuilder>.Instance);
         keeper.Start(Time, static error => Assert.Fail(error.ToString()));
         for (var turn = 0; !isSo(); turn++)
         {

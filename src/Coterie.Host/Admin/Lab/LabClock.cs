@@ -1,7 +1,9 @@
+using Coterie.Host.Clocks;
+
 namespace Coterie.Host.Admin;
 
-/// <summary>The system's clock, with a wall time that a lab can step. As on a real machine, timers and timestamps are unaffected.</summary>
-internal sealed class LabClock : TimeProvider
+/// <summary>A node's clock, with a wall time that a lab can step. As on a real machine, timers and timestamps are unaffected.</summary>
+internal sealed class LabClock : ProcessClock
 {
     private long _stepTicks;
 

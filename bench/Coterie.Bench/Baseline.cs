@@ -1,0 +1,13 @@
+using Coterie.Processes.Fixtures;
+
+namespace Coterie.Bench;
+
+/// <summary>The program that this build is compared with: the last release, or the one that COTERIE_BASELINE names.</summary>
+internal static class Baseline
+{
+    private const string LastRelease = "0.12.0";
+
+    public static async Task<string> PathAsync() => Environment.GetEnvironmentVariable("COTERIE_BASELINE") is { Length: > 0 } named
+        ? named
+        : await Repository.ReleasedAsync(LastRelease);
+}
