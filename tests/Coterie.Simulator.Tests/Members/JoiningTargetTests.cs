@@ -24,7 +24,7 @@ public sealed class JoiningTargetTests
         script.Await(() => cluster.Nodes[0].LastMetadata.Ring.Change is not null);
         joining.Disk.NoSpace = true;
         script.Must([.. Enumerable.Range(0, 40).Select(static row => $"INSERT INTO k.t (p) VALUES ({row})")]);
-        script.Await(() => cluster.Nodes[0].Node!.HintsWaiting.Count > 0);
+        script.Await(HasHints);
 
         var replays = 0;
         script.Reconnect(target => new FrameTampering((verb, header, body) =>
@@ -34,9 +34,12 @@ public sealed class JoiningTargetTests
         }));
         cluster.Nodes[dead].Kill();
         joining.Disk.NoSpace = false;
-        script.Await(() => cluster.Nodes[0].Node!.HintsWaiting.Count == 0);
+        script.Await(() => !HasHints());
 
         Assert.NotNull(cluster.Newest.Ring.Change);
         Assert.InRange(replays, 1, int.MaxValue);
+
+        // The dead node can have hints too, for writes that were in flight.
+        bool HasHints() => cluster.Nodes[0].Node!.HintsWaiting.Any(hints => hints.Target == joining.Node!.Id);
     });
 }

@@ -64,13 +64,20 @@ internal static class Expectations
     private static void MustHold(ClusterRun run, int seedsMin, int seedsMax, string[] situations)
     {
         var (campaign, stressed) = (new Campaign(), new ConcurrentDictionary<FaultKind, bool>());
+        var counted = new ConcurrentDictionary<ulong, bool>();
         var wanted = seedsMin == seedsMax
             ? situations
             : Array.FindAll(situations, static name => name.StartsWith("fault: ", StringComparison.Ordinal));
         var areUsual = Seeds.Run(seedsMin, Math.Max(seedsMax, SeedsForFaults), IsEnough, run: seed =>
         {
             var report = run.Run(seed);
-            campaign.Add(report);
+
+            // The long tier runs some seeds twice.
+            if (counted.TryAdd(seed, true))
+            {
+                campaign.Add(report);
+            }
+
             foreach (var (kind, wasInjected) in report.Stressed)
             {
                 stressed.AddOrUpdate(kind, wasInjected, (_, earlier) => earlier || wasInjected);
