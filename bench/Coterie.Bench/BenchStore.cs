@@ -91,8 +91,8 @@ internal sealed class BenchStore : IAsyncDisposable
         var tables = new LiveTables(_table);
         var hasher = new LeafHasher(Engine, Writer, Leaves, tables, TimeProvider.System, counters, NullLogger<LeafHasher>.Instance);
         var keeper = new MerkleTreeBuilder(
-            Engine, Writer, Leaves, hasher, tables, NewHorizons(), TimeProvider.System, new ClientsFirst(TimeProvider.System, static () => 0),
-            options, counters, NullLogger<MerkleTreeBuilder>.Instance);
+            Engine, Writer, Leaves, hasher, tables, NewHorizons(), TimeProvider.System,
+            new ClientsFirst(TimeProvider.System, static () => 0), options, counters, NullLogger<MerkleTreeBuilder>.Instance);
         keeper.Start(TimeProvider.System, Console.Error.WriteLine);
         return new Upkeep(hasher, keeper);
     }

@@ -92,8 +92,8 @@ internal sealed class TestReplica : IAsyncDisposable
     public async Task ReadLeavesAsync()
     {
         await using var keeper = new MerkleTreeBuilder(
-            Engine, _writer, Leaves, Hasher, _tables, _horizons, _time, new ClientsFirst(_time, static () => 0), new TreeOptions(), Counters,
-            NullLogger<MerkleTreeBuilder>.Instance);
+            Engine, _writer, Leaves, Hasher, _tables, _horizons, _time, new ClientsFirst(_time, static () => 0), new TreeOptions(),
+            Counters, NullLogger<MerkleTreeBuilder>.Instance);
         keeper.Start(_time, static error => Assert.Fail(error.ToString()));
         for (var turn = 0; Leaves.Survey.Tables().Any(table => Leaves.Survey.Describe(table).Dirty > 0); turn++)
         {

@@ -9,7 +9,7 @@ namespace Coterie.Host.Clocks;
 /// </summary>
 internal class ProcessClock : TimeProvider
 {
-    /// <summary>Up to a minute, which is longer than the periods of the timers.</summary>
+    /// <summary>Up to a minute, which is the longest period of such a timer.</summary>
     private static readonly long Shift = Random.Shared.NextInt64(60 * Stopwatch.Frequency);
 
     public sealed override long GetTimestamp() => Stopwatch.GetTimestamp() + Shift;

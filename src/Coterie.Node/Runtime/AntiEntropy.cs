@@ -51,8 +51,11 @@ internal sealed class AntiEntropy : IAsyncDisposable
         };
         messenger.Register(repairs, Verb.TreeRepair, Verb.RestoreRows);
         messenger.Register(new TableMarksHandler(node.Leaves), Verb.TreeMarks);
+
+        // The builder has its own throttle. It shortens long pauses, and the rest of them must not delay the replies to peers.
+        var ownThrottle = new ClientsFirst(node.Time, () => node.Counters.Replica.Served);
         _builder = new MerkleTreeBuilder(
-            node.Engine, node.Writer, node.Leaves, _hasher, tables, horizons, node.Time, clientsFirst, node.Options.Trees, counters,
+            node.Engine, node.Writer, node.Leaves, _hasher, tables, horizons, node.Time, ownThrottle, node.Options.Trees, counters,
             node.CreateLogger<MerkleTreeBuilder>());
     }
 

@@ -7,8 +7,8 @@ namespace Coterie.Replica.Merkle;
 /// <param name="isAwaited">Whether another update waits for this one.</param>
 internal sealed class UpdatePace(ClientsFirst clientsFirst, TimeProvider time, Func<bool> isAwaited)
 {
-    /// <summary>After this time the update continues at full speed, so that it keeps up with the writes.</summary>
-    private static readonly TimeSpan RelaxedMax = TimeSpan.FromMilliseconds(500);
+    /// <summary>After this time the update continues at full speed, so that the next one starts on time.</summary>
+    private static readonly TimeSpan RelaxedMax = TimeSpan.FromMilliseconds(250);
 
     /// <summary>The longest pause, and so the longest that a pause delays a comparison.</summary>
     private static readonly TimeSpan PauseMax = TimeSpan.FromMilliseconds(10);

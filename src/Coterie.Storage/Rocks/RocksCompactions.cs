@@ -45,7 +45,7 @@ internal sealed class RocksCompactions : IAsyncDisposable
         _reclaiming = Task.Factory.StartNew(() => Run(flush), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
     }
 
-    /// <summary>Lets a compaction start only if twice the reserve would remain free after its output. Called with each space check.</summary>
+    /// <summary>Lets a compaction start only if twice the reserve would remain free after its output. Called with each check.</summary>
     public void LimitToSpace(long free)
     {
         var isLimited = _reserve > 0 && free < Slack && !_isFreeingTable;

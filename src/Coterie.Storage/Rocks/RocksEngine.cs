@@ -45,12 +45,14 @@ public sealed partial class RocksEngine : IStorageEngine
         _reader = new RocksReader(db, _families, _gate, ReadFailure, snapshot: 0);
         _reads = new ReadPool(options.ReadThreads, options.QueuedReadsMax);
         _probedFile = Path.Combine(options.Path, "CURRENT");
-        _space = new SpaceGuard(options.Path, options.FreeBytesMin, () => Opened.Sum(Unflushed), options.StoresOnDisk);
+        _space = new SpaceGuard(options.Path, options.FreeBytesMin, () => Opened.Sum(Unflushed), options.StoresOnDisk)
+        {
+            Time = options.Time,
+        };
         _compactions = new RocksCompactions(db, settings.TableFiles, _families, _space, _space.ReserveBytes, () => Flush());
         Ingestion = new RocksIngestion(db, Family(StorageArea.Data), settings.Families[(int)StorageArea.Data], options);
         Ingestion.TryClear();
-        var checks = new SpaceChecks(options.FreeBytesMin, options.Time);
-        _writer = new RocksWriter(db, _families, options.StallMax, _space, checks, Ingestion, _compactions);
+        _writer = new RocksWriter(db, _families, options.StallMax, _space, Ingestion, _compactions);
         _format = new RocksFormat(db, settings.Mark, LevelOf(marks), families[areas..], _space, new LaterAreas(db, settings.Families, _families));
         _snapshots = new RocksSnapshots(db, options.Path, _space);
         _commits = new CommitThread(_writer.Commit, _writer.Seal, options.SealAfter);

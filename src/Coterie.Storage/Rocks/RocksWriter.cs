@@ -12,8 +12,8 @@ namespace Coterie.Storage.Rocks;
 /// Folding: a row with many merge operands is occasionally rewritten whole, so that reads need not merge them (<see cref="MergeChains"/>).
 /// </remarks>
 internal sealed class RocksWriter(
-    nint db, nint[] families, TimeSpan stallMax, SpaceGuard space, SpaceChecks checks, RocksIngestion ingestion,
-    RocksCompactions compactions) : IDisposable
+    nint db, nint[] families, TimeSpan stallMax, SpaceGuard space, RocksIngestion ingestion, RocksCompactions compactions)
+    : IDisposable
 {
     /// <summary>The maximum number of rows whose merge operands are folded with the next batch. One batch rarely makes more rows due.</summary>
     private const int HighMax = 256;
@@ -60,7 +60,7 @@ internal sealed class RocksWriter(
             return Sync();
         }
 
-        if (checks.IsDue(batch.Bytes) && CheckSpace() is { } full && !(batch.MayUseReserve && space.HasRoomInReserve()))
+        if (space.IsCheckDue(batch.Bytes) && CheckSpace() is { } full && !(batch.MayUseReserve && space.HasRoomInReserve()))
         {
             return full;
         }
@@ -108,9 +108,7 @@ internal sealed class RocksWriter(
     {
         var free = space.Free();
         compactions.LimitToSpace(free);
-        var problem = space.Problem(free);
-        checks.Checked(isAmple: problem is null && space.IsAmple(free));
-        return problem;
+        return space.Problem(free);
     }
 
     // Writes the rows whose file was not ingested. The rest of their batch is applied, so it is too late to refuse it as "full".

@@ -22,12 +22,21 @@ internal sealed partial class SpaceGuard(string path, long freeBytesMin, Func<lo
     private const int NoSpaceLeft = 28;
     private const int QuotaExceeded = 122;
 
+    /// <summary>How long a check holds if space is ample. Stores on one disk then seldom see each other's tests.</summary>
+    private static readonly TimeSpan CheckPeriod = TimeSpan.FromMilliseconds(100);
+
     private readonly DriveInfo _drive = new(path);
     private readonly string _reserve = Path.Combine(path, ReserveFile);
     private readonly TrackedLock _proving = new();
 
     /// <summary>The most free space seen since the last test of the reserve; null if the test failed.</summary>
     private long? _provenAt;
+    private long _bytesSinceTest;
+    private long _checkedAt;
+    private volatile bool _wasAmple;
+
+    /// <summary>The clock for <see cref="IsCheckDue"/>; null to check before each commit.</summary>
+    public TimeProvider? Time { get; init; }
 
     /// <summary>The reserves of all stores on the disk.</summary>
     public long ReserveBytes => stores * freeBytesMin;
@@ -35,11 +44,31 @@ internal sealed partial class SpaceGuard(string path, long freeBytesMin, Func<lo
     /// <summary>How often the reserve has been tested.</summary>
     public long Tests { get; private set; }
 
+    private bool IsProofCurrent => _provenAt is not null && _bytesSinceTest < freeBytesMin / PartsOfReserve;
+
+    /// <summary>Counts a batch, and returns whether its commit must first ask for <see cref="Problem"/>.</summary>
+    /// <remarks>It waits for a test on another thread, because a failing test holds all the remaining space.</remarks>
+    public bool IsCheckDue(int batchBytes)
+    {
+        using (_proving.Enter())
+        {
+            _bytesSinceTest += batchBytes;
+            if (_wasAmple && IsProofCurrent && Time?.GetElapsedTime(_checkedAt) < CheckPeriod)
+            {
+                return false;
+            }
+
+            _checkedAt = Time?.GetTimestamp() ?? 0;
+            return true;
+        }
+    }
+
     /// <summary>The error if space is short, else null. Usually one system call.</summary>
     /// <param name="known">The result of <see cref="Free"/>, if the caller has just asked for it.</param>
     public StorageFullException? Problem(long? known = null)
     {
         var free = known ?? Free();
+        _wasAmple = IsAmple(free);
         return IsShort(free)
             ? Full(string.Create(CultureInfo.InvariantCulture, $"{free / 1024} KiB are free on the file system of {path}"))
             : !HasReserve(free) ? Full($"A quota leaves too little space for {path}")
@@ -64,8 +93,7 @@ internal sealed partial class SpaceGuard(string path, long freeBytesMin, Func<lo
     /// <summary>The free space below which a disk of this size is running out. A small disk would otherwise be so while empty.</summary>
     public long RunningOutBytes(long size) => Math.Clamp(size / 4, 2 * ReserveBytes, RunningOutFactor * ReserveBytes);
 
-    /// <summary>Whether this much free space is far above the reserves and whatever the memtables hold.</summary>
-    public bool IsAmple(long free) => free >= RunningOutFactor * ReserveBytes;
+    private bool IsAmple(long free) => free >= RunningOutFactor * ReserveBytes;
 
     private bool IsShort(long free) => !IsAmple(free) && free < ReserveBytes + (stores * unflushedBytes());
 
@@ -76,14 +104,14 @@ internal sealed partial class SpaceGuard(string path, long freeBytesMin, Func<lo
     {
         using (_proving.Enter())
         {
-            // Only a fall starts a test. Another store's test shows as a fall and a rise, which would otherwise start two.
-            if (_provenAt is { } most && most - free < freeBytesMin / PartsOfReserve)
+            // A rise of free space starts no test. Another store's test shows as a fall and a rise, and would start two.
+            if (IsProofCurrent && _provenAt is { } most && most - free < freeBytesMin / PartsOfReserve)
             {
                 _provenAt = Math.Max(most, free);
                 return true;
             }
 
-            Tests++;
+            (Tests, _bytesSinceTest) = (Tests + 1, 0);
             _provenAt = CanTake(freeBytesMin) ? free : null;
             return _provenAt is not null;
         }

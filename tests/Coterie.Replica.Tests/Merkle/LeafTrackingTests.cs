@@ -50,7 +50,7 @@ public sealed class LeafTrackingTests
         Assert.Equal(2 * 64, replica.Counters.RowsRead.Value - before);
 
         var comparison = isAwaited ? replica.Hasher.TryUpdateAsync(static () => [], budget: 0) : Task.CompletedTask;
-        replica.Time.Advance(TimeSpan.FromMilliseconds(isAwaited ? 10 : 500));
+        replica.Time.Advance(TimeSpan.FromMilliseconds(isAwaited ? 10 : 250));
         await Task.WhenAll(update, comparison).WaitAsync(TimeSpan.FromMinutes(1), TestContext.Current.CancellationToken);
         Assert.Equal(2 * 500, replica.Counters.RowsRead.Value - before);
         AssertHashIsTrue(replica);
