@@ -1,4 +1,5 @@
 using Coterie.Cluster.Health;
+using Coterie.Model.Consistency;
 using Coterie.Simulator.Cluster;
 
 namespace Coterie.Simulator.Checkers;
@@ -24,13 +25,16 @@ internal sealed class DiagnosisWatch(SimulatedCluster cluster, IReadOnlyList<Sim
     private TimeSpan? _firstReport;
     private TimeSpan? _firstRefusal;
 
+    /// <summary>How long the sick nodes could reach a majority between their first report and their first refusal.</summary>
+    private TimeSpan _timeForConsent;
+
     /// <summary>
     /// The time from which the sickness counts as known: when all sick nodes had reported it or, if they began to refuse clients
     /// soon after that, when they did so. Null if they have not reported it.
     /// </summary>
-    /// <remarks>Before a node refuses, it needs its peers' consent, which crosses the same bad links.</remarks>
+    /// <remarks>Before a node refuses, it needs its peers' consent, which crosses the same bad links, or may not cross them.</remarks>
     public TimeSpan? KnownFrom =>
-        _firstRefusal > _firstReport && _firstRefusal <= _firstReport + SickNodeChecker.DetectionTime ? _firstRefusal : _firstReport;
+        _firstRefusal > _firstReport && _timeForConsent < SickNodeChecker.DetectionTime ? _firstRefusal : _firstReport;
 
     public void RunFor(TimeSpan span)
     {
@@ -69,12 +73,20 @@ internal sealed class DiagnosisWatch(SimulatedCluster cluster, IReadOnlyList<Sim
 
     private static Sickness SicknessOf(SimulatedNode node) => node.Node?.Sickness ?? Sickness.None;
 
+    private bool CanGetConsent(SimulatedNode victim) => ReplicaCounts.Majority(cluster.Nodes.Count)
+        <= cluster.Nodes.Except(victims).Count(peer => victim.Node?.Liveness?.IsAlive(peer.Node!.Id) == true);
+
     private void Sample()
     {
         foreach (var (index, victim) in victims.Index())
         {
             _reported[index] |= SicknessOf(victim);
             _hasRefused[index] |= victim.Node is { Status: { IsUp: true, TakesRequests: false } };
+        }
+
+        if (_firstReport is not null && _firstRefusal is null && _hasRefused.Contains(false) && victims.All(CanGetConsent))
+        {
+            _timeForConsent += SampledEvery;
         }
 
         _firstReport ??= _reported.Contains(Sickness.None) ? null : cluster.Simulation.Now;
