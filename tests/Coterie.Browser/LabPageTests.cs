@@ -158,6 +158,7 @@ public sealed class LabPageTests : IAsyncLifetime
     }
 
     [Fact]
+    [Long]
     public async Task The_first_request_does_not_report_running_nodes_as_starting()
     {
         await using var page = await _console.OpenAsync("cluster");

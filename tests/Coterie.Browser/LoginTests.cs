@@ -49,6 +49,7 @@ public sealed class LoginTests : IAsyncLifetime
     }
 
     [Fact]
+    [Long]
     public async Task The_menu_keeps_to_one_line_and_the_charts_and_the_API_page_work_after_a_login()
     {
         var (root, password) = _console.FirstRole;

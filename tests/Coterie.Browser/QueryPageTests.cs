@@ -106,6 +106,7 @@ public sealed class QueryPageTests(ConsoleInBrowser console)
     }
 
     [Fact]
+    [Long]
     public async Task A_node_that_dies_during_a_query_is_reported_and_the_next_node_answers()
     {
         await using var own = new ConsoleInBrowser();

@@ -54,6 +54,7 @@ public sealed class TrialTests(ConsoleInBrowser console)
     }
 
     [Fact]
+    [Long]
     public async Task A_trial_can_be_stopped_and_begun_again()
     {
         await using var page = await console.OpenAsync();

@@ -19,6 +19,7 @@ public sealed class ManyConnectionsTests : IDisposable
     public void Dispose() => _directory.Dispose();
 
     [Fact]
+    [Long]
     public async Task Ten_thousand_idle_clients_are_kept_while_another_is_served()
     {
         Assert.SkipUnless(HardLimit() >= DescriptorsNeeded + 5_000, $"needs a hard limit on open files of {DescriptorsNeeded + 5_000}; here it is {HardLimit()}");

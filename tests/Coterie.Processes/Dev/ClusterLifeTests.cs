@@ -121,6 +121,7 @@ public sealed class ClusterLifeTests
     }
 
     [Fact]
+    [Long]
     public async Task A_node_that_dies_is_started_again_if_that_was_asked_for()
     {
         await using var cluster = await DevCluster.StartAsync("--restart");

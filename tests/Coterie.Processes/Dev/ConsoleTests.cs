@@ -22,6 +22,7 @@ public sealed class ConsoleTests : IDisposable
     }
 
     [Fact]
+    [Long]
     public async Task A_development_clusters_console_outlives_a_node()
     {
         var first = Addresses.First();
@@ -35,6 +36,7 @@ public sealed class ConsoleTests : IDisposable
     }
 
     [Fact]
+    [Long]
     public async Task The_cluster_starts_without_a_console_if_its_port_is_taken()
     {
         var first = Addresses.First();

@@ -8,6 +8,7 @@ namespace Coterie.Processes.Dev;
 public sealed class TakenPortsTests
 {
     [Fact]
+    [Long]
     public async Task Another_cluster_on_the_same_addresses_is_named_and_never_taken_for_ready()
     {
         await using var other = await DevCluster.StartAsync();
@@ -62,6 +63,7 @@ public sealed class TakenPortsTests
     }
 
     [Fact]
+    [Long]
     public async Task With_the_port_of_DynamoDB_taken_it_starts_without_that_API_and_says_so()
     {
         using var directory = new TemporaryDirectory();

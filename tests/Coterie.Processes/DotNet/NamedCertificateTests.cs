@@ -20,6 +20,7 @@ public sealed class NamedCertificateTests : IDisposable
 
     /// <summary>The second node is named localhost, the only name that resolves everywhere. The client must learn that name.</summary>
     [Fact]
+    [Long]
     public async Task Certificates_without_addresses_serve_the_console_and_a_client_whose_nodes_swap_addresses()
     {
         var (nodes, name) = (NodeConfiguration.Cluster(_directory.Path, 2), $"localhost:{FreePort()}");

@@ -195,6 +195,7 @@ public sealed class ReportTests(SharedCluster shared)
     }
 
     [Fact]
+    [Long]
     public async Task Scripts_get_JSON_and_an_exit_status_from_whichever_nodes_are_left()
     {
         await using var cluster = await PatientCluster.StartAsync();
