@@ -9,6 +9,7 @@ import argparse
 import contextlib
 import glob
 import json
+import math
 import os
 import shutil
 import signal
@@ -24,6 +25,10 @@ from pathlib import Path
 
 WORKLOAD = Path(__file__).resolve().with_name("workload.rn")
 IN_FLIGHT = 128
+
+# The threads in which Java and .NET compile code. A figure is cold if they took more than this share of the CPU time.
+COMPILERS = ("C1 Compiler", "C2 Compiler", ".NET Tiered")
+COMPILING_SHARE_MAX = 0.05
 
 
 @dataclass(frozen=True)
@@ -51,18 +56,38 @@ CASES = {
 
 
 @dataclass(frozen=True)
+class Figure:
+    value: float
+    is_cold: bool
+
+    def __str__(self) -> str:
+        return f"{self.value:,.1f}{' (cold)' if self.is_cold else ''}"
+
+
+def cpu_seconds_of(directory: Path) -> float:
+    """The CPU time of a process or thread, given its directory in /proc."""
+    # See proc(5). The fields are counted from the end of the program's name, which may contain spaces.
+    user, system = (directory / "stat").read_text().rpartition(")")[2].split()[11:13]
+    return (int(user) + int(system)) / os.sysconf("SC_CLK_TCK")
+
+
+@dataclass(frozen=True)
 class Cluster:
     name: str
     address: str
     pids: tuple[int, ...]
 
     def cpu_seconds(self) -> float:
-        ticks = 0
-        for pid in self.pids:
-            # See proc(5). The fields are counted from the end of the program's name, which may contain spaces.
-            user, system = Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()[11:13]
-            ticks += int(user) + int(system)
-        return ticks / os.sysconf("SC_CLK_TCK")
+        return sum(cpu_seconds_of(Path(f"/proc/{pid}")) for pid in self.pids)
+
+    def compiling_seconds(self) -> dict[Path, float]:
+        """The CPU time of each compiler thread. Such threads come and go."""
+        seconds = {}
+        for thread in (thread for pid in self.pids for thread in Path(f"/proc/{pid}/task").iterdir()):
+            with contextlib.suppress(OSError):
+                if (thread / "comm").read_text().startswith(COMPILERS):
+                    seconds[thread] = cpu_seconds_of(thread)
+        return seconds
 
     def send(self, number: signal.Signals) -> None:
         for pid in self.pids:
@@ -97,10 +122,11 @@ def suspended(clusters: list[Cluster]) -> Iterator[None]:
 class Latte:
     program: str
     directory: Path
+    rows: int
 
     def run(self, cluster: Cluster, *arguments: str) -> float:
         """Returns the CPU seconds that the cluster used, leaving out the time before a benchmark's first request."""
-        command = [self.program, *arguments, str(WORKLOAD), cluster.address]
+        command = [self.program, *arguments, "-P", f"rows={self.rows}", str(WORKLOAD), cluster.address]
         output, began = [], cluster.cpu_seconds()
         with subprocess.Popen(command, cwd=self.directory, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True) as process:
             for line in process.stdout or ():
@@ -111,30 +137,38 @@ class Latte:
             sys.exit(f"latte failed on {cluster.name}:\n{''.join(output[-20:])}")
         return cluster.cpu_seconds() - began
 
-    def measure(self, cluster: Cluster, case: Case, seconds: int) -> dict[str, float]:
+    def measure(self, cluster: Cluster, case: Case, seconds: int) -> dict[str, Figure]:
         """Returns the case's figures, by the titles of their rows."""
         file = self.directory / "report.json"
         arguments = ["-q", "-f", case.function, "-p", str(IN_FLIGHT), "-w", "0", "-d", f"{seconds}s", "--consistency", "QUORUM"]
+        before = cluster.compiling_seconds()
         cpu_seconds = self.run(cluster, "run", *arguments, "-o", str(file), *(["-r", str(case.rate)] if case.rate else []))
+        compiling = sum(after - before.get(thread, 0) for thread, after in cluster.compiling_seconds().items())
+        is_cold = compiling > COMPILING_SHARE_MAX * cpu_seconds
         report = json.loads(file.read_text())
         result = report["result"]
         if result["error_count"] > 0:
             sys.exit(f"{result['error_count']} requests failed on {cluster.name}: {result['errors']}")
         if case.rate is None:
             return {
-                f"{case.title}: CPU time, µs": cpu_seconds / result["cycle_count"] * 1e6,
-                f"{case.title}: requests a second": result["cycle_count"] / seconds,
+                f"{case.title}: CPU time, µs": Figure(cpu_seconds / result["cycle_count"] * 1e6, is_cold),
+                f"{case.title}: requests a second": Figure(result["cycle_count"] / seconds, is_cold),
             }
         latency = dict(zip(report["percentiles"], result["cycle_latency"]["percentiles"], strict=True))
-        return {f"{case.title}: p{rank}, ms": latency[rank]["value"] for rank in (50, 99)}
+        return {f"{case.title}: p{rank}, ms": Figure(latency[rank]["value"], is_cold) for rank in (50, 99)}
 
 
-def print_table(clusters: list[Cluster], rows: dict[str, dict[Cluster, list[float]]]) -> None:
+def median(figures: list[Figure]) -> Figure:
+    """It is cold if most of the figures are."""
+    return Figure(statistics.median(one.value for one in figures), 2 * sum(one.is_cold for one in figures) > len(figures))
+
+
+def print_table(clusters: list[Cluster], rows: dict[str, dict[Cluster, list[Figure]]]) -> None:
     print("| |", " | ".join(cluster.name for cluster in clusters), "|")
     print("|---|" + "---:|" * len(clusters))
     for title, rounds in rows.items():
-        first, *others = (statistics.median(rounds[cluster]) for cluster in clusters)
-        print("|", " | ".join([title, f"{first:,.1f}", *(f"{other:,.1f} ({other / first:.2f} times)" for other in others)]), "|")
+        first, *others = (median(rounds[cluster]) for cluster in clusters)
+        print("|", " | ".join([title, str(first), *(f"{other} ({other.value / first.value:.2f} times)" for other in others)]), "|")
 
 
 def parse_options() -> argparse.Namespace:
@@ -146,13 +180,14 @@ def parse_options() -> argparse.Namespace:
     parser.add_argument("--latte", default="latte", help="the load generator (default: %(default)s)")
     parser.add_argument("--cases", nargs="+", choices=CASES, default=list(CASES), metavar="CASE", help="default: all of %(choices)s")
     parser.add_argument("--rounds", type=int, default=3, help="the rounds whose median is printed (default: %(default)s)")
-    parser.add_argument("--warm-up", type=int, default=6, help="the rounds before those (default: %(default)s)")
+    parser.add_argument("--warm-up", type=int, default=600, help="seconds of load on each cluster before those (default: %(default)s)")
+    parser.add_argument("--rows", type=int, default=100_000, help="the rows for write, read and ten (default: %(default)s)")
     parser.add_argument("--seconds", type=int, default=8, help="the time for a case in each round (default: %(default)s)")
     parser.add_argument("--settle", type=int, default=8, help="seconds for resumed nodes to find each other (default: %(default)s)")
     parser.add_argument("--loaded", action="store_true", help="use the rows of an earlier run")
     options = parser.parse_args()
-    if min(options.rounds, options.seconds) < 1 or min(options.warm_up, options.settle) < 0:
-        parser.error("--rounds and --seconds must be at least 1, and --warm-up and --settle at least 0")
+    if min(options.rounds, options.seconds, options.rows) < 1 or min(options.warm_up, options.settle) < 0:
+        parser.error("--rounds, --seconds and --rows must be at least 1, and --warm-up and --settle at least 0")
     if (program := shutil.which(options.latte)) is None:
         parser.error(f"{options.latte} was not found; install latte, or give its path with --latte")
     options.latte = os.path.abspath(program)
@@ -162,15 +197,16 @@ def parse_options() -> argparse.Namespace:
 def main() -> None:
     options = parse_options()
     clusters = [find_cluster(*given) for given in options.cluster]
-    rows: dict[str, dict[Cluster, list[float]]] = defaultdict(lambda: defaultdict(list))
+    rows: dict[str, dict[Cluster, list[Figure]]] = defaultdict(lambda: defaultdict(list))
+    warm_up_rounds = math.ceil(options.warm_up / (options.seconds * len(options.cases)))
 
     # By default these signals would end the script without resuming the clusters.
     for number in (signal.SIGTERM, signal.SIGHUP):
         signal.signal(number, signal.default_int_handler)
 
     with tempfile.TemporaryDirectory() as directory, suspended(clusters):
-        latte = Latte(options.latte, Path(directory))
-        for turn in range(options.warm_up + options.rounds):
+        latte = Latte(options.latte, Path(directory), options.rows)
+        for turn in range(warm_up_rounds + options.rounds):
             for cluster in clusters:
                 cluster.send(signal.SIGCONT)
                 time.sleep(options.settle)
@@ -179,8 +215,8 @@ def main() -> None:
                     latte.run(cluster, "load", "-q")
                 for name in options.cases:
                     for title, figure in latte.measure(cluster, CASES[name], options.seconds).items():
-                        print(f"round {turn + 1}, {cluster.name}, {title}: {figure:.1f}", file=sys.stderr)
-                        if turn >= options.warm_up:
+                        print(f"round {turn + 1}, {cluster.name}, {title}: {figure}", file=sys.stderr)
+                        if turn >= warm_up_rounds:
                             rows[title][cluster].append(figure)
                 cluster.send(signal.SIGSTOP)
     print_table(clusters, rows)
