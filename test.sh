@@ -59,7 +59,7 @@ suites() {
         printf '%s\n' Packages.clone Soak.{day,crashes,lab}
         printf '%s\n' Bench.{allocation,client,messages,connections,rest,stop,failover,test-cluster,idle,conditional,dynamodb}
         printf '%s\n' Bench.{sweep,expiry,count,memory,scale,anti-entropy,index,size,values,carts,feed,overload,disk,day,regions,appends}
-        printf '%s\n' Backups.{drill,faults} Bench.{upload,release,light,machines,streams}
+        printf '%s\n' Backups.{drill,faults} Bench.{upload,release,light,scattered,start,machines,streams}
         printf '%s\n' Chart.{kubernetes,regions,machines}
     fi
 }

@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # Prints the path of the coterie command of a released version, for tests of what it stored and of clusters of mixed versions.
 # Builds it from this repository's history the first time: a minute.
-# usage: released.sh VERSION_OR_COMMIT          e.g. 0.1.0
+# usage: released.sh VERSION_OR_COMMIT               e.g. 0.1.0
+#        released.sh --packaged VERSION_OR_COMMIT    the command from its archive for this machine, with the packages in the folder above
 set -euo pipefail
 root="$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/.." && pwd)"
 source "$root/packaging/build.sh"
@@ -30,11 +31,29 @@ commit_of() {
     esac
 }
 
+is_packaged=false
+if [[ ${1:-} == --packaged ]]; then is_packaged=true; shift; fi
 [[ $# -eq 1 && -n "$1" ]] || fail "which version or commit?"
 commit="$(git -C "$root" rev-parse --quiet --verify --end-of-options "$(commit_of "$1")^{commit}")" \
     || fail "$1 is no version or commit that this clone has; a shallow one lacks most: git fetch --unshallow"
 released="$root/artifacts/released"
 built="$released/$commit"
+if $is_packaged; then built+=-packages/unpacked; fi
+
+# Not by its own script, which compiles ahead of time: few of these nodes are started. Without SourceRevisionId it would say that it is of the commit around it.
+publish() {
+    SourceRevisionId="$commit" build publish "$source/src/Coterie.Cli/Coterie.Cli.csproj" --use-current-runtime --self-contained false --output "$source/built" -p:GenerateDocumentationFile=false
+}
+
+package() {
+    local runtime options=()
+    if grep -q -- --release "$source/package"; then options=(--release); fi
+    runtime="linux-$(uname -m | sed 's/x86_64/x64/; s/aarch64/arm64/')"
+    SourceRevisionId="$commit" "$source/package" "${options[@]}" "$runtime" 9>&- >&2 &&
+        mkdir -p "$source/built" "${built%/*}" &&
+        tar --extract --strip-components=1 --directory "$source/built" --file "$source"/artifacts/packages/*.tar.gz &&
+        mv "$source"/artifacts/packages/* "${built%/*}"
+}
 
 # One build at a time; who waited finds it done. What was cut short begins anew.
 mkdir -p "$released"
@@ -46,10 +65,7 @@ if [[ ! -x "$built/coterie" ]]; then
     rm -rf "$source"
     mkdir "$source"
     git -C "$root" archive "$commit" | tar -x -C "$source"
-
-    # Not by its own script, which compiles ahead of time: few of these nodes are started. Without SourceRevisionId it would say that it is of the commit around it.
-    SourceRevisionId="$commit" build publish "$source/src/Coterie.Cli/Coterie.Cli.csproj" --use-current-runtime --self-contained false --output "$source/built" -p:GenerateDocumentationFile=false ||
-        fail "$1 cannot be built"
+    if $is_packaged; then package; else publish; fi || fail "$1 cannot be built"
     rm -rf "$built"
     mv "$source/built" "$built"
     rm -rf "$source"

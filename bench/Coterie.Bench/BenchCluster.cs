@@ -45,7 +45,8 @@ internal sealed class BenchCluster : IAsyncDisposable
         StartAsync(CoterieCommand.Path, members: 3, settings);
 
     /// <summary>Starts the three nodes from the given <c>coterie</c> executable.</summary>
-    public static Task<BenchCluster> StartProgramAsync(string program) => StartAsync(program, members: 3, static (_, _) => []);
+    public static Task<BenchCluster> StartProgramAsync(string program, params string[] settings) =>
+        StartAsync(program, members: 3, (_, _) => settings);
 
     /// <summary>Starts a cluster in which each of the three first nodes shares its machine with further ones.</summary>
     public static Task<BenchCluster> StartMachinesAsync(int nodesPerMachine, params string[] settings) =>

@@ -8,4 +8,13 @@ internal static class Figures
         var sorted = values.Order().ToList();
         return sorted[sorted.Count / 2];
     }
+
+    /// <summary>Prints the median and the range of one figure for each side of a comparison, and returns the medians.</summary>
+    public static List<double> PrintSpreads(string name, IEnumerable<List<double>> sides)
+    {
+        var all = sides.ToList();
+        var texts = all.Select(static side => $"{Median(side):F2} ({side.Min():F2} to {side.Max():F2})");
+        Console.WriteLine($"  {name}: {string.Join(" and ", texts)}");
+        return all.ConvertAll(Median);
+    }
 }

@@ -55,6 +55,12 @@ switch (args.FirstOrDefault())
     case "light":
         await LightLoadCase.RunAsync(Math.Max(1, number ?? 6), args[Math.Min(2, args.Length)..]);
         break;
+    case "scattered":
+        await ScatteredCase.RunAsync(number ?? 3_000_000, args[Math.Min(2, args.Length)..]);
+        break;
+    case "start":
+        await StartCase.RunAsync(Math.Max(1, number ?? 11));
+        break;
     case "sweep":
         await SweepCase.RunAsync(number ?? 1_200_000);
         break;
@@ -158,7 +164,7 @@ switch (args.FirstOrDefault())
             + "steady [SECONDS], handoff [WRITES], idle [SECONDS], conditional [SECONDS [KIND ...]], sweep [ROWS], keeper [ROWS], "
             + "anti-entropy [ROWS], expiry [ROWS [text] [away]], upload [ROWS], regions [ROWS], appends, streams [EVENTS], "
             + "compression [ROWS [random]], background [ROWS], machines [NODES], release [ROUNDS [KIND ...]], "
-            + "light [SECONDS [KIND ...]], "
+            + "light [SECONDS [KIND ...]], scattered [ROWS [KIND ...]], start [STARTS], "
             + "count [ROWS], memory [ROWS], index [ROWS], size, values, disk [ROWS], day [MINUTES], events [MINUTES], tls [SECONDS], dynamodb [SECONDS], "
             + "test-cluster [CLUSTERS], allocation, client [ROWS], messages, connections, rest, stop, failover, carts, feed [SECONDS], serial [ROWS], overload [SECONDS]");
         return 64;

@@ -41,7 +41,9 @@ if [[ "${1:-}" != --inside ]]; then
 
     # Those of an earlier version would match the same patterns.
     rm -rf "$root/artifacts/packages"
-    check "the packages are built" "$root/package" linux-x64 image tool libraries
+    options=()
+    [[ ${COTERIE_TIER:-} != long ]] || options=(--release)
+    check "the packages are built" "$root/package" "${options[@]}" linux-x64 image tool libraries
     [[ $failed -eq 0 ]] || finish
     "$root/tests/Packages/notices.sh" || failed=1
     folder="$(mktemp -d)"

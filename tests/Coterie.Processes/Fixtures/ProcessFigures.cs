@@ -6,11 +6,10 @@ namespace Coterie.Processes.Fixtures;
 internal static class ProcessFigures
 {
     /// <summary>Resident anonymous memory in bytes, which excludes mapped files.</summary>
-    public static long Memory(int process)
-    {
-        var line = File.ReadLines($"/proc/{process}/status").First(line => line.StartsWith("RssAnon:", StringComparison.Ordinal));
-        return long.Parse(line.Split(' ', StringSplitOptions.RemoveEmptyEntries)[1], CultureInfo.InvariantCulture) * 1024;
-    }
+    public static long Memory(int process) => StatusBytes(process, "RssAnon:");
+
+    /// <summary>Resident memory in bytes, including mapped files.</summary>
+    public static long ResidentMemory(int process) => StatusBytes(process, "VmRSS:");
 
     /// <summary>Bytes the process has read from disk, except on the threads whose names begin with this one.</summary>
     public static long BytesReadExcept(int process, string name) =>
@@ -61,6 +60,12 @@ internal static class ProcessFigures
         }
 
         return figures;
+    }
+
+    private static long StatusBytes(int process, string name)
+    {
+        var line = File.ReadLines($"/proc/{process}/status").First(line => line.StartsWith(name, StringComparison.Ordinal));
+        return long.Parse(line.Split(' ', StringSplitOptions.RemoveEmptyEntries)[1], CultureInfo.InvariantCulture) * 1024;
     }
 
     private static long IoOfThreads(int process, string name, string figure) => PerThread(process, thread =>

@@ -8,13 +8,15 @@ internal static class Repository
     public static string Root { get; } = Find(new DirectoryInfo(AppContext.BaseDirectory));
 
     /// <summary>The path of a released version's command, which is built on first use.</summary>
-    public static async Task<string> ReleasedAsync(string version)
+    public static Task<string> ReleasedAsync(string version) => RunAsync("tests/released.sh", version);
+
+    /// <summary>Runs one of the repository's scripts, and returns its output.</summary>
+    public static async Task<string> RunAsync(string path, params string[] arguments)
     {
-        var file = Path.Combine(Root, "tests", "released.sh");
-        using var script = Process.Start(new ProcessStartInfo(file, [version]) { RedirectStandardOutput = true })!;
-        var path = await script.StandardOutput.ReadToEndAsync();
+        using var script = Process.Start(new ProcessStartInfo(Path.Combine(Root, path), arguments) { RedirectStandardOutput = true })!;
+        var output = await script.StandardOutput.ReadToEndAsync();
         await script.WaitForExitAsync();
-        return script.ExitCode == 0 ? path.Trim() : throw new InvalidOperationException($"version {version} could not be built");
+        return script.ExitCode == 0 ? output.Trim() : throw new InvalidOperationException($"{path} {string.Join(' ', arguments)} failed");
     }
 
     private static string Find(DirectoryInfo directory) => File.Exists(Path.Combine(directory.FullName, "Coterie.slnx")) ? directory.FullName : Find(directory.Parent!);
