@@ -7,7 +7,7 @@ namespace Coterie.Replica.Merkle;
 /// <param name="isAwaited">Whether another update waits for this one.</param>
 internal sealed class UpdatePace(ClientsFirst clientsFirst, TimeProvider time, Func<bool> isAwaited)
 {
-    /// <summary>After this time the update continues at full speed, so that the next one starts on time.</summary>
+    /// <summary>After this time the update continues at full speed, so that pauses delay the next one by a bounded time.</summary>
     private static readonly TimeSpan RelaxedMax = TimeSpan.FromMilliseconds(250);
 
     /// <summary>The longest pause, and so the longest that a pause delays a comparison.</summary>
