@@ -39,24 +39,30 @@ internal sealed class S3Exception(string message) : IOException(message)
 
     private static S3Exception FromAnswer(string subject, AmazonServiceException answer)
     {
-        var code = answer.ErrorCode is { Length: <= 64 } text && text.All(char.IsAsciiLetterOrDigit) ? text : "";
+        var code = answer.ErrorCode is { Length: <= 64 } text && text.All(static c => char.IsAsciiLetterOrDigit(c) || c == '.') ? text : "";
         var server = answer is Amazon.S3.AmazonS3Exception ? "the server" : "the source of credentials";
         var advice = code switch
         {
             "NoSuchBucket" => ": the bucket does not exist",
             "PermanentRedirect" or "AuthorizationHeaderMalformed" => ": check that S3:Region is the bucket's region",
             "RequestTimeTooSkewed" => ": check this machine's clock",
+            _ when code.StartsWith("KMS.", StringComparison.Ordinal) && !IsThrottling(code) =>
+                ": check the key that S3:KmsKey or the bucket names, and the node's permissions for it",
             _ when answer.StatusCode == HttpStatusCode.Forbidden => ": check the node's credentials and their permissions",
             _ => "",
         };
         return new S3Exception($"{subject}: {server} answered {(int)answer.StatusCode} {code}".TrimEnd() + advice)
         {
             Code = code,
-            IsTransient = (int)answer.StatusCode is 408 or 429 or (>= 500 and not 501)
-                || code is "RequestTimeout" or "InternalError" or "SlowDown" or "BadDigest" or "XAmzContentSHA256Mismatch"
+            IsTransient = (int)answer.StatusCode is 408 or 429 or (>= 500 and not 501) || IsThrottling(code)
+                || code is "RequestTimeout" or "InternalError" or "KMS.KMSInternalException" or "BadDigest" or "XAmzContentSHA256Mismatch"
                     or "ConditionalRequestConflict" or "OperationAborted" or "RequestTimeTooSkewed",
         };
     }
+
+    /// <summary>Whether the code asks for fewer requests. KMS does so with the status 400.</summary>
+    private static bool IsThrottling(string code) =>
+        code is "SlowDown" or "Throttling" or "ThrottlingException" or "KMS.ThrottlingException";
 
     private static IEnumerable<Exception> Causes(Exception? exception)
     {

@@ -74,6 +74,7 @@ public sealed class S3StoreTests : ObjectStoreContract, IAsyncLifetime
     [Theory]
     [InlineData(403, "InvalidAccessKeyId")]
     [InlineData(503, "SlowDown")]
+    [InlineData(400, "KMS.NotFoundException")]
     public async Task An_error_has_the_code_but_no_key(int status, string code)
     {
         _server.Intercept = context => FakeS3.RefuseAsync(context, status, code);
@@ -83,6 +84,17 @@ public sealed class S3StoreTests : ObjectStoreContract, IAsyncLifetime
         Assert.StartsWith($"s3://bucket/prefix/k: the server answered {status} {code}", error.Message);
         Assert.DoesNotContain(FakeS3.KeyId, error.ToString());
         Assert.DoesNotContain(FakeS3.Secret, error.ToString());
+    }
+
+    [Theory]
+    [InlineData("ThrottlingException")]
+    [InlineData("KMS.ThrottlingException")]
+    public async Task A_write_outlasts_the_throttling_of_KMS(string code)
+    {
+        var refusals = 0;
+        _server.Intercept = context => Interlocked.Increment(ref refusals) <= 3 ? FakeS3.RefuseAsync(context, 400, code) : null;
+
+        Assert.True(await Open(Options).TryCreateAsync("key", [1], default));
     }
 
     [Theory]
