@@ -14,6 +14,9 @@ internal sealed class Lexer(string text)
 
     private int _at;
 
+    /// <summary>The offset after the last lexeme.</summary>
+    public int Position => _at;
+
     public Lexeme Next()
     {
         SkipSpaceAndComments();

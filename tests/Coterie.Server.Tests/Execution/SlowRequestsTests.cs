@@ -20,4 +20,18 @@ public sealed class SlowRequestsTests
         Assert.Contains("INSERT INTO k.t (id, v) VALUES (?, ?) (id = 42)", line, StringComparison.Ordinal);
         Assert.DoesNotContain("not told", line, StringComparison.Ordinal);
     }
+
+    [Fact]
+    public async Task The_log_has_no_constant_and_no_comment_of_a_statement()
+    {
+        await using var cluster =
+            await TestCluster.StartAsync(configure: static options => options with { SlowAfter = TimeSpan.FromTicks(1) });
+        await using var client = await cluster.ConnectAsync(0);
+        await Schema.CreateAsync(client);
+
+        (await client.QueryAsync("/* for Ann */ INSERT INTO k.\"t\" (id, v)\n VALUES (42, 'it''s secret') USING TTL 5")).ExpectVoid();
+
+        var line = cluster.Warnings.All.First(static line => line.Contains(" took ", StringComparison.Ordinal));
+        Assert.Contains(" ms: INSERT INTO k.\"t\" (id, v) VALUES (?, ?) USING TTL ?. ", line, StringComparison.Ordinal);
+    }
 }

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Coterie.Cql.Plans;
+using Coterie.Cql.Syntax;
 using Coterie.Model.Consistency;
 using Coterie.Model.Types;
 using Coterie.Server.Access;
@@ -35,7 +36,7 @@ internal static class TraceParameters
         ["serial_consistency_level"] = ConsistencyLevelNames.Format(asked.SerialConsistency ?? ConsistencyLevel.Serial),
     };
 
-    /// <summary>Describes a statement for the log: its text and, of the bound values, only the partition key.</summary>
+    /// <summary>Describes a statement for the log: its text without constants and, of the bound values, only the partition key.</summary>
     public static string Describe(in StatementContext statement)
     {
         var (plan, values) = (statement.Compiled.Plan, statement.Values);
@@ -48,7 +49,7 @@ internal static class TraceParameters
             }
         }
 
-        var text = Cut(PasswordText.Hide(statement.Text, plan));
+        var text = Cut(MaskedText.Of(statement.Text, Limits.TraceTextMax));
         return key.Count == 0 ? text : $"{text} ({Cut(string.Join(", ", key))})";
     }
 
