@@ -87,7 +87,9 @@ internal static class TlsSettings
         else if (TimeProvider.System.GetUtcNow() is var now && (now >= loaded.FirstEnd.At || now < own.NotBefore))
         {
             settings.Doubt(Key, now < own.NotBefore
-                ? string.Create(CultureInfo.InvariantCulture, $"is not valid until {own.NotBefore.ToUniversalTime():u}: it will not be trusted before then")
+                ? string.Create(
+                    CultureInfo.InvariantCulture,
+                    $"is not valid until {own.NotBefore.ToUniversalTime():u}: check this machine's clock, which says {now:u}")
                 : string.Create(CultureInfo.InvariantCulture, $"will not be trusted: the certificate of {loaded.FirstEnd.Subject} expired at {loaded.FirstEnd.At.ToUniversalTime():u}"));
         }
         else if ((options.Peers != PeerTls.Off || settings.IsGiven("Console:Address")) && loaded.Trust.Problem(own, loaded.Own.IntermediateCertificates, usages) is { } problem)

@@ -45,6 +45,21 @@ public sealed class TlsNetworkTests : IDisposable
         Assert.True(await IsServedAsync(Network(Node("b", authority, authority), PeerTls.Offered)));
     }
 
+    [Fact]
+    public async Task A_certificate_from_the_future_is_blamed_on_the_clock()
+    {
+        using var authority = Authority("one");
+        var nextMonth = new FakeTimeProvider(_time.GetUtcNow().AddDays(30));
+        using var early = new CertificateMaker(nextMonth).MakeNode(authority, [_address.Address.ToString()], Year);
+        await using var listener = await ListenAsync(Files("a", early, authority), PeerTls.Required);
+        var network = Network(Node("b", authority, authority), PeerTls.Required);
+
+        var failed = await Assert.ThrowsAsync<ConnectFailedException>(
+            async () => await network.ConnectAsync(new IPEndPoint(IPAddress.Loopback, 0), _address, CancellationToken.None));
+
+        Assert.Equal(ConnectFailureKind.Clock, failed.Failure.Kind);
+    }
+
     [Theory]
     [InlineData("n2.db.test", true)]
     [InlineData("*.db.test", true)]

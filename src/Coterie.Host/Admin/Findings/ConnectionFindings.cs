@@ -55,7 +55,8 @@ internal static class ConnectionFindings
     private static string Remedy(ConnectFailureKind kind, Deployment deployment) => kind switch
     {
         ConnectFailureKind.Certificate =>
-            $"Renew the certificate that is not accepted. {deployment.Renew} If it is valid, compare `Tls:Authorities` on these nodes.",
+            $"Renew the certificate that is not accepted. {deployment.Renew} "
+            + "If it is valid, compare the clocks and `Tls:Authorities` on these nodes.",
         ConnectFailureKind.Closed => $"Compare `Peer:Tls` on these nodes, and read the log of the node that closes them{deployment.Log}. "
             + "If a proxy accepts its connections, that node may be down instead.",
         ConnectFailureKind.Version => "Start the older node with the version that the others run. `coterie format` shows the levels.",

@@ -1,6 +1,8 @@
+using System.Globalization;
 using System.Net;
 using System.Net.Security;
 using System.Security.Authentication;
+using System.Security.Cryptography.X509Certificates;
 using Coterie.Clients.Cql;
 using Coterie.Cluster.Transport;
 using Coterie.Protocol;
@@ -39,13 +41,19 @@ internal sealed class TlsNetwork(INetwork network, TlsOptions options, NodeCerti
     public async ValueTask<INetworkConnection> ConnectAsync(IPEndPoint local, IPEndPoint remote, CancellationToken cancellationToken)
     {
         var connection = await network.ConnectAsync(local, remote, cancellationToken);
+        DateTimeOffset? validFrom = null;
         try
         {
             return options.Peers < PeerTls.Offered ? connection : await OpenAsync(connection, AuthenticateAsync, cancellationToken);
         }
         catch (IOException e) when (!cancellationToken.IsCancellationRequested)
         {
-            var failure = e.InnerException is AuthenticationException
+            // A clock that is behind, as after a boot without a battery, fails here before the handshake could compare the clocks.
+            var failure = time.GetUtcNow() is var now && validFrom > now
+                ? new ConnectFailure(ConnectFailureKind.Clock, string.Create(
+                    CultureInfo.InvariantCulture,
+                    $"the connecting node's clock says {now:u}, and the peer's certificate is valid only from {validFrom:u}"))
+                : e.InnerException is AuthenticationException
                 ? new ConnectFailure(ConnectFailureKind.Certificate, $"its certificate is not accepted ({e.Message})")
                 : new ConnectFailure(ConnectFailureKind.Closed, "it closes TLS connections, as a node does whose Peer:Tls is Off");
             throw new ConnectFailedException(failure, e);
@@ -58,7 +66,11 @@ internal sealed class TlsNetwork(INetwork network, TlsOptions options, NodeCerti
                     TargetHost = remote.Address.ToString(),
                     ClientCertificateContext = own,
                     CertificateChainPolicy = CertificateTrust.SystemPolicy,
-                    RemoteCertificateValidationCallback = trust(CertificateTrust.ServerAuthOid, CertificateTrust.ClientAuthOid),
+                    RemoteCertificateValidationCallback = (sender, certificate, chain, errors) =>
+                    {
+                        validFrom = (certificate as X509Certificate2)?.NotBefore;
+                        return trust(CertificateTrust.ServerAuthOid, CertificateTrust.ClientAuthOid)(sender, certificate, chain, errors);
+                    },
                 },
                 end);
     }
