@@ -17,6 +17,9 @@ public sealed class KnownBackups(BackupOptions options, TimeProvider time)
     // The highest sequence number of a manifest that was listed. Null before the first listing.
     private long? _listed;
     private BackupManifest? _complete;
+
+    // Without Backup:To, the address of the last complete backup.
+    private string? _completeAt;
     private volatile BackupManifest? _scheduled;
     private volatile string? _problem;
     private volatile VerifiedPass? _verified;
@@ -62,7 +65,7 @@ public sealed class KnownBackups(BackupOptions options, TimeProvider time)
         }
     }
 
-    /// <summary>Lists a store's backups, newest first. If the store is <c>Backup:To</c>, also updates the latest known backups.</summary>
+    /// <summary>Lists a store's backups, newest first. If the latest known backups are in that store, also updates them.</summary>
     /// <exception cref="BackupException">A copy of this node, made from its disk, has written a part while this node ran.</exception>
     internal async Task<IReadOnlyList<BackupManifest>> ListAsync(
         BackupCatalog catalog, string cluster, string node, CancellationToken cancellationToken)
@@ -77,6 +80,11 @@ public sealed class KnownBackups(BackupOptions options, TimeProvider time)
             throw new BackupException(await catalog.ConflictAsync(cancellationToken) ?? $"{copy.Name} is a copy's backup");
         }
 
+        using (_lock.Enter())
+        {
+            _complete = _completeAt == catalog.Store.Address ? ended.Find(static backup => backup.Complete) : _complete;
+        }
+
         return backups;
     }
 
@@ -87,6 +95,7 @@ public sealed class KnownBackups(BackupOptions options, TimeProvider time)
             using (_lock.Enter())
             {
                 _complete = backup.Complete ? backup : _complete;
+                _completeAt = backup.Complete && options.To is null ? address : _completeAt;
                 _scheduled = backup.Kind == BackupKind.Scheduled ? backup : _scheduled;
                 _problem = backup.Complete ? null : $"{backup.Name} is incomplete, because parts are missing or lack data";
             }

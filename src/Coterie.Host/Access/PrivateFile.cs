@@ -23,7 +23,8 @@ public static class PrivateFile
     }
 
     /// <summary>Creates a directory that other accounts cannot read, because it will contain password hashes.</summary>
-    internal static void CreateDirectory(string path)
+    /// <param name="further">Permissions besides the owner's, and the group's to read.</param>
+    internal static void CreateDirectory(string path, UnixFileMode further = UnixFileMode.None)
     {
         if (OperatingSystem.IsWindows())
         {
@@ -32,7 +33,7 @@ public static class PrivateFile
         else
         {
             var owner = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
-            Directory.CreateDirectory(path, owner | UnixFileMode.GroupRead | UnixFileMode.GroupExecute);
+            Directory.CreateDirectory(path, owner | UnixFileMode.GroupRead | UnixFileMode.GroupExecute | further);
         }
     }
 }

@@ -7,11 +7,17 @@ using Coterie.Storage.Files;
 namespace Coterie.Host.ObjectStores;
 
 /// <summary>An object store in a directory. The directory must exist, so that an unmounted disk is not mistaken for an empty one.</summary>
-/// <remarks>Folders at the top may be shared by several accounts. Those below them are private to the account that made them.</remarks>
+/// <remarks>
+/// Folders at the top may be shared by several accounts. Those below them are private to the account that made them, unless the directory
+/// is <see cref="IsOfGroup"/>.
+/// </remarks>
 internal sealed class DirectoryStore(string root, long freeBytesMin = IBackupDisk.ReserveBytes) : ILocalStore
 {
     private const string Unfinished = ".unfinished";
     private const int PieceBytes = 1024 * 1024;
+
+    private const string WhyDenied = "If the nodes' users have different numeric ids, share the directory through a group: "
+        + "see docs/guide/backups/directories.md";
 
     private static readonly EnumerationOptions Visible = new() { AttributesToSkip = 0 };
 
@@ -19,13 +25,21 @@ internal sealed class DirectoryStore(string root, long freeBytesMin = IBackupDis
         ? Path.TrimEndingDirectorySeparator(root)
         : throw new IOException($"{root} is not the full path of a directory");
 
+    /// <summary>
+    /// Whether the directory is set up for a group of accounts: its group may write it, and new files inherit that group (set-group-ID).
+    /// </summary>
+    private bool IsOfGroup =>
+        !OperatingSystem.IsWindows() && File.GetUnixFileMode(Address).HasFlag(UnixFileMode.SetGroup | UnixFileMode.GroupWrite);
+
     public string PathOf(string key) =>
         Path.IsPathRooted(key) || key.Contains('\0', StringComparison.Ordinal) || key.Split('/', '\\').Contains("..")
             ? throw new IOException($"{key} is not a path within {Address}")
             : Path.Join(Address, key.Replace('/', Path.DirectorySeparatorChar));
 
-    public Task<bool> TryLinkAsync(string key, string file, CancellationToken cancellationToken) =>
-        RunAsync(() => HardLink.TryMake(file, MakeFolders(key)), cancellationToken);
+    /// <remarks>A link keeps its file's group, so a directory of a group gets copies of files from outside it.</remarks>
+    public Task<bool> TryLinkAsync(string key, string file, CancellationToken cancellationToken) => RunAsync(
+        () => (!IsOfGroup || file.StartsWith(Address + '/', StringComparison.Ordinal)) && HardLink.TryMake(file, MakeFolders(key)),
+        cancellationToken);
 
     public Task PutAsync(string key, Stream content, Action<long>? sent, CancellationToken cancellationToken) =>
         RunAsync(() => Write(key, content, overwrite: true, sent, cancellationToken), cancellationToken);
@@ -83,7 +97,7 @@ internal sealed class DirectoryStore(string root, long freeBytesMin = IBackupDis
             }
             catch (UnauthorizedAccessException denied)
             {
-                throw new IOException(denied.Message, denied);
+                throw new IOException($"{denied.Message} {WhyDenied}", denied);
             }
         },
         cancellationToken,
@@ -159,7 +173,7 @@ internal sealed class DirectoryStore(string root, long freeBytesMin = IBackupDis
             }
             else
             {
-                PrivateFile.CreateDirectory(path);
+                PrivateFile.CreateDirectory(path, IsOfGroup ? UnixFileMode.GroupWrite : UnixFileMode.None);
             }
 
             DurableFile.Sync(PathOf(FolderOf(folder)));

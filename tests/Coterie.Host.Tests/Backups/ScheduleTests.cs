@@ -1,4 +1,7 @@
+using System.Net.Http.Headers;
+using System.Text.Json;
 using Coterie.Host.Admin;
+using Coterie.Host.Backups;
 using Coterie.Processes.Fixtures;
 using Coterie.Testing;
 
@@ -38,6 +41,38 @@ public sealed class ScheduleTests : IDisposable
         await Until.TrueAsync("the node reports a problem", async () => (await ReportAsync(second)).Problem is not null);
         Assert.Contains("another cluster", (await ReportAsync(second)).Problem, StringComparison.Ordinal);
         Assert.Equal(before, Files());
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task No_node_reports_a_deleted_backup_as_the_last_one(bool isConfigured)
+    {
+        Dictionary<string, string> settings = isConfigured ? new() { ["Backup:To"] = Backups.FullName, ["Backup:Every"] = "0s" } : [];
+        await using var cluster = await PatientCluster.StartAsync(new CoterieClusterOptions { Nodes = 2, Settings = settings });
+        await BackUpAsync("older");
+        await BackUpAsync("newer");
+
+        await PostAsync(BackupRoutes.DeletePath, new { address = Backups.FullName, name = "newer" });
+
+        Assert.Equal(["older", "older"], await LastOfEachAsync());
+
+        async Task BackUpAsync(string name)
+        {
+            await Until.TrueAsync("the backup has begun", () => PostAsync("/backup", new { to = Backups.FullName, name }));
+            await Until.TrueAsync("both nodes know it", async () => (await LastOfEachAsync()).All(last => last == name));
+        }
+
+        async Task<bool> PostAsync(string path, object body)
+        {
+            using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
+            using var content = new StringContent(JsonSerializer.Serialize(body), MediaTypeHeaderValue.Parse("application/json"));
+            using var answer = await http.PostAsync($"http://{cluster.Nodes[0].AdminAddress}{path}", content, Cancel);
+            return answer.IsSuccessStatusCode;
+        }
+
+        Task<string?[]> LastOfEachAsync() => Task.WhenAll(cluster.Nodes.Select(async node =>
+            (await _admin.GetAsync(node.AdminAddress, "/api/status", AdminJson.Default.StatusReport, Cancel)).Backup?.Last));
     }
 
     private List<string> Files() =>
