@@ -59,8 +59,13 @@ groups:
           summary: "More than 1 % of the requests to {{ $labels.instance }} fail, because replicas are down or slow"
           description: "coterie status says why."
           runbook: docs/guide/troubleshooting.md#requests-fail
+      # Reads of DynamoDB's API that time out count here too. A role that is over its limits has an alert of its own.
       - alert: CoterieOverloaded
-        expr: rate(coterie_cql_overloaded_total[5m]) > 0.01 * rate(coterie_cql_requests_total[5m])
+        expr: >-
+          sum without (reason) (rate(coterie_cql_failures_total{reason="Overloaded"}[5m]))
+          - sum without (role) (rate(coterie_cql_role_refused_total[5m]))
+          > 0.01 * rate(coterie_cql_requests_total[5m])
+          or rate(coterie_cql_overloaded_total[5m]) > 0.01 * rate(coterie_cql_requests_total[5m])
         for: 10m
         labels: { severity: page }
         annotations:
@@ -124,6 +129,14 @@ groups:
           summary: "The disk of {{ $labels.instance }} is not accepting writes"
           description: "It is full or failing. The other replicas keep working."
           runbook: docs/guide/troubleshooting.md#disk-full
+      - alert: CoterieWritesStall
+        expr: rate(coterie_storage_write_stall_seconds_total[5m]) > 0.1
+        for: 10m
+        labels: { severity: ticket }
+        annotations:
+          summary: "Writes on {{ $labels.instance }} wait for compactions for more than a tenth of the time"
+          description: "Its disk or its processors cannot keep up with the writes."
+          runbook: docs/guide/troubleshooting.md#writes-stall
       - alert: CoterieDataDamaged
         expr: increase(coterie_replica_corrupt_total[10m]) > 0
         labels: { severity: ticket }

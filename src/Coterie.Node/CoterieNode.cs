@@ -209,6 +209,9 @@ public sealed class CoterieNode : IAsyncDisposable
     /// <summary>The cache of recently read rows.</summary>
     public RowCache Rows => _context.Rows;
 
+    /// <summary>The connected drivers that tell nodes apart by IP address alone.</summary>
+    public IEnumerable<string> DriversIgnoringPorts => _frontend?.DriversIgnoringPorts ?? [];
+
     public int PreparedStatements => _frontend?.Prepared.Count ?? 0;
 
     /// <summary>The handler of DynamoDB API requests, for the host's listener. Null if it is not running.</summary>

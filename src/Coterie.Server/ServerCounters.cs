@@ -1,3 +1,5 @@
+using Coterie.Model.Schema;
+
 namespace Coterie.Server;
 
 /// <summary>The server's metrics counters. Any thread may update or read them.</summary>
@@ -9,6 +11,8 @@ public sealed class ServerCounters
 
     /// <summary>The latency histogram of reads or of writes, including requests that failed.</summary>
     public RequestLatencies Latencies(RequestKind kind) => kind == RequestKind.Read ? _reads : _writes;
+
+    public TableRequests Tables { get; } = new();
 
     public Counter ConnectionsOpen { get; } = new();
 
@@ -45,11 +49,18 @@ public sealed class ServerCounters
 
     public Counter Responses { get; } = new();
 
-    internal void Answered(RequestKind kind, TimeSpan elapsed)
+    /// <param name="table">The request's first table. Null for a system table, or if it is not known.</param>
+    internal void Answered(RequestKind kind, TableSchema? table, TimeSpan elapsed)
     {
-        if (kind != RequestKind.Other)
+        if (kind == RequestKind.Other)
         {
-            Latencies(kind).Record(elapsed);
+            return;
+        }
+
+        Latencies(kind).Record(elapsed);
+        if (table is not null)
+        {
+            Tables.Record(table, kind, elapsed);
         }
     }
 }

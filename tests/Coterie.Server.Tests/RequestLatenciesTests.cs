@@ -19,10 +19,10 @@ public sealed class RequestLatenciesTests
     public void Reads_and_writes_are_counted_apart_and_nothing_else_is()
     {
         var counters = new ServerCounters();
-        counters.Answered(RequestKind.Read, TimeSpan.FromMilliseconds(1));
-        counters.Answered(RequestKind.Write, TimeSpan.FromMilliseconds(2));
-        counters.Answered(RequestKind.Write, TimeSpan.FromSeconds(100));
-        counters.Answered(RequestKind.Other, TimeSpan.FromSeconds(1));
+        counters.Answered(RequestKind.Read, table: null, TimeSpan.FromMilliseconds(1));
+        counters.Answered(RequestKind.Write, table: null, TimeSpan.FromMilliseconds(2));
+        counters.Answered(RequestKind.Write, table: null, TimeSpan.FromSeconds(100));
+        counters.Answered(RequestKind.Other, table: null, TimeSpan.FromSeconds(1));
 
         Assert.Equal((1L, TimeSpan.FromMilliseconds(1)), (counters.Latencies(RequestKind.Read).Counts().Sum(), counters.Latencies(RequestKind.Read).Total));
         Assert.Equal((2L, TimeSpan.FromSeconds(100.002)), (counters.Latencies(RequestKind.Write).Counts().Sum(), counters.Latencies(RequestKind.Write).Total));

@@ -131,3 +131,42 @@ tests:
           - { labels: '{alertname="CoterieNodeDown", namespace="shop"}', value: 1 }
           - { labels: '{alertname="CoterieRequestsFail", namespace="shop"}', value: 1 }
           - { labels: '{alertname="CoterieSlow", namespace="shop"}', value: 1 }
+  - name: each reason for failing requests pages, but a role that is over its limits does not
+    interval: 1m
+    input_series:
+      - { series: 'coterie_cql_requests_total{instance="Unavailable"}', values: 0+1000x20 }
+      - { series: 'coterie_cql_failures_total{instance="Unavailable", reason="Unavailable"}', values: 0+50x20 }
+      - { series: 'coterie_cql_role_refused_total{instance="Unavailable", role=""}', values: 0x20 }
+      - { series: 'coterie_cql_requests_total{instance="Overloaded"}', values: 0+1000x20 }
+      - { series: 'coterie_cql_failures_total{instance="Overloaded", reason="Overloaded"}', values: 0+50x20 }
+      - { series: 'coterie_cql_role_refused_total{instance="Overloaded", role=""}', values: 0x20 }
+      - { series: 'coterie_cql_requests_total{instance="Failed"}', values: 0+1000x20 }
+      - { series: 'coterie_cql_failures_total{instance="Failed", reason="Failed"}', values: 0+50x20 }
+      - { series: 'coterie_cql_role_refused_total{instance="Failed", role=""}', values: 0x20 }
+      - { series: 'coterie_cql_requests_total{instance="role"}', values: 0+1000x20 }
+      - { series: 'coterie_cql_failures_total{instance="role", reason="Overloaded"}', values: 0+50x20 }
+      - { series: 'coterie_cql_role_refused_total{instance="role", role="app"}', values: 0+50x20 }
+    promql_expr_test:
+      - expr: count by (instance, severity) (ALERTS{alertstate="firing"})
+        eval_time: 15m
+        exp_samples:
+          - { labels: '{instance="Unavailable", severity="page"}', value: 1 }
+          - { labels: '{instance="Overloaded", severity="page"}', value: 1 }
+          - { labels: '{instance="Failed", severity="page"}', value: 1 }
+          - { labels: '{instance="role", severity="ticket"}', value: 1 }
+  - name: each state of a disk of which status warns has an alert, and so have writes that stall
+    interval: 1m
+    input_series:
+      - { series: 'coterie_storage_nearly_full{instance="low"}', values: 1x20 }
+      - { series: 'coterie_storage_full{instance="low"}', values: 0x20 }
+      - { series: 'coterie_storage_nearly_full{instance="full"}', values: 1x20 }
+      - { series: 'coterie_storage_full{instance="full"}', values: 1x20 }
+      - { series: 'coterie_storage_write_stall_seconds_total{instance="stalled"}', values: 0+12x20 }
+      - { series: 'coterie_storage_write_stall_seconds_total{instance="busy"}', values: 0+3x20 }
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 15m
+        exp_samples:
+          - { labels: '{alertname="CoterieDiskNearlyFull", instance="low"}', value: 1 }
+          - { labels: '{alertname="CoterieDiskFull", instance="full"}', value: 1 }
+          - { labels: '{alertname="CoterieWritesStall", instance="stalled"}', value: 1 }

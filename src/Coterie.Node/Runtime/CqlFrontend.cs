@@ -90,6 +90,9 @@ internal sealed class CqlFrontend : IAsyncDisposable
 
     public ProcessorSurvey Processors { get; }
 
+    public IEnumerable<string> DriversIgnoringPorts =>
+        _listener.Connections.Select(static connection => DriverTraits.IgnoringPorts(connection.Session)).OfType<string>().Distinct();
+
     public PreparedStatements Prepared { get; } = new();
 
     /// <summary>Null if authentication is off.</summary>

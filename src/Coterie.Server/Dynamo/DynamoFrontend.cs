@@ -39,6 +39,7 @@ public sealed class DynamoFrontend
     public async Task<DynamoAnswer> AnswerAsync(DynamoRequest request)
     {
         var (began, kind) = (_services.Time.GetTimestamp(), RequestKind.Other);
+        TableSchema? table = null;
         try
         {
             await _services.Heartbeats.SettleTimeAsync();
@@ -53,6 +54,7 @@ public sealed class DynamoFrontend
                 kind = plan is WritesPlan or StatementBatchPlan { Writes: true } ? RequestKind.Write
                     : plan is ReadsPlan or PagePlan or ShardPlan or SelectPlan or StatementBatchPlan ? RequestKind.Read
                     : RequestKind.Other;
+                table = FirstTableOf(plan)?.Schema;
                 await AuthorizeAsync(request, plan);
                 var isOfTable = kind == RequestKind.Other && plan is not BackupPlan;
                 if (await (isOfTable ? ChangeAsync(request, plan) : RunLimitedAsync(request, plan)) is { } answer)
@@ -77,9 +79,19 @@ public sealed class DynamoFrontend
         }
         finally
         {
-            _services.Counters.Answered(kind, _services.Time.GetElapsedTime(began));
+            _services.Counters.Answered(kind, table, _services.Time.GetElapsedTime(began));
         }
     }
+
+    private static DynamoTable? FirstTableOf(DynamoPlan plan) => plan switch
+    {
+        ReadsPlan { Reads: [var read, ..] } => read.Table,
+        WritesPlan { Actions: [var action, ..] } => action.Table,
+        PagePlan page => page.Table,
+        SelectPlan select => select.Parts[0].Table,
+        StatementBatchPlan { Statements: [var first, ..] } => first.Read?.Table ?? first.Action?.Table,
+        _ => null,
+    };
 
     /// <summary>Compiles the request. Before reporting a table or index as missing, it confirms the metadata and tries again.</summary>
     private async ValueTask<DynamoPlan> CompileAsync(DynamoRequest request)

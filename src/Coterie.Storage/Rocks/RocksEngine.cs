@@ -90,6 +90,9 @@ public sealed partial class RocksEngine : IStorageEngine
         }
     }
 
+    /// <inheritdoc cref="RocksWriter.Stalls"/>
+    public (long Count, TimeSpan Time) WriteStalls => _writer.Stalls;
+
     /// <summary>The engine's write path.</summary>
     internal RocksWriter Writer => _writer;
 
@@ -217,18 +220,10 @@ public sealed partial class RocksEngine : IStorageEngine
         ? "the store has failed"
         : Flush() ?? new FullCompaction(_db, Opened, _options.Path, patience, () => Volatile.Read(ref _disposed) != 0).Run());
 
-    public long ApproximateBytes()
-    {
-        Enter();
-        try
-        {
-            return Opened.Sum(Held);
-        }
-        finally
-        {
-            _gate.Leave();
-        }
-    }
+    public long ApproximateBytes() => SumOfFamilies(Held);
+
+    /// <summary>RocksDB's estimate of the bytes that compactions must rewrite until every level has its intended size.</summary>
+    public long CompactionDebtBytes() => SumOfFamilies(family => IntProperty(_db, family, "rocksdb.estimate-pending-compaction-bytes\0"u8));
 
     public long ApproximateBytes(StorageArea area, ReadOnlySpan<byte> lower, ReadOnlySpan<byte> upper)
     {
@@ -345,6 +340,19 @@ public sealed partial class RocksEngine : IStorageEngine
     private nint[] Opened => Array.FindAll(_families, static family => family != 0);
 
     private nint Family(StorageArea area) => _families[(int)area];
+
+    private long SumOfFamilies(Func<nint, long> property)
+    {
+        Enter();
+        try
+        {
+            return Opened.Sum(property);
+        }
+        finally
+        {
+            _gate.Leave();
+        }
+    }
 
     private long Held(nint family) => IntProperty(_db, family, "rocksdb.live-sst-files-size\0"u8) + Unflushed(family);
 

@@ -37,6 +37,8 @@ internal sealed class RocksWriter(
     private long _errorsSeen;
     private long _seals;
     private long _folds;
+    private long _stalls;
+    private long _stallPolls;
 
     /// <summary>True after a fatal error; nothing more is written.</summary>
     public bool HasFailed => _failure is not null;
@@ -46,6 +48,9 @@ internal sealed class RocksWriter(
 
     /// <summary>The number of rows rewritten whole to fold their merge operands. Readable from any thread.</summary>
     public long Folds => Volatile.Read(ref _folds);
+
+    /// <summary>How many batches have waited for a flush or a compaction, and about how long in all. Readable from any thread.</summary>
+    public (long Count, TimeSpan Time) Stalls => (Volatile.Read(ref _stalls), StallPoll * Volatile.Read(ref _stallPolls));
 
     /// <summary>Writes a batch, and syncs it if it asks for that. Returns the error, or null on success.</summary>
     public Exception? Commit(StorageBatch batch)
@@ -160,6 +165,8 @@ internal sealed class RocksWriter(
                 return status;
             }
 
+            Volatile.Write(ref _stalls, _stalls + (waited == TimeSpan.Zero ? 1 : 0));
+            Volatile.Write(ref _stallPolls, _stallPolls + 1);
             Thread.Sleep(StallPoll);
             waited += StallPoll;
         }

@@ -207,6 +207,15 @@ public sealed partial class FaultFindingsTests
         Assert.All(alerts, alert => Assert.Contains(GuideLink().Match(alert).Groups[1].Value, headings));
     }
 
+    /// <summary><c>tests/Packages</c> runs that file with promtool.</summary>
+    [Fact]
+    public void The_test_of_the_alerts_has_each_reason_for_failing_requests() => Assert.All(
+        Enum.GetNames<Server.FailureReason>(),
+        static reason => Assert.Contains(
+            $"coterie_cql_failures_total{{instance=\"{reason}\", reason=\"{reason}\"}}",
+            File.ReadAllText(InRepository("tests/Packages/alerts.yml")),
+            StringComparison.Ordinal));
+
     private static string InRepository(string path, [CallerFilePath] string here = "") =>
         Path.Combine(Path.GetDirectoryName(here)!, "..", "..", "..", path);
 

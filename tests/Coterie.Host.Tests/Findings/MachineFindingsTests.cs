@@ -13,6 +13,19 @@ public sealed class MachineFindingsTests
     }
 
     [Theory]
+    [InlineData("10.0.0.1:9043", "gocql", true)]
+    [InlineData("10.0.0.1:9043", null, false)]
+    [InlineData("10.0.0.2:9042", "gocql", false)]
+    public void A_driver_that_ignores_ports_is_found_if_nodes_share_an_address(string second, string? driver, bool isFound)
+    {
+        var cluster = OnMachines("aabc").ChangePeer(2, peer => peer with { CqlAddress = second })
+            .Change(3, report => report with { DriversIgnoringPorts = driver is null ? [] : [driver] });
+
+        Assert.Equal(isFound ? 1 : 0, cluster.Headlines.Length);
+        Assert.All(cluster.Headlines, static line => Assert.Matches("^Clients with gocql .* node1 and node2 share 10.0.0.1$", line));
+    }
+
+    [Theory]
     [InlineData("abcde", "but QUORUM still works")]
     [InlineData("aabbc", "one more failure would stop QUORUM for shop")]
     public void The_next_failure_may_be_that_of_a_machine(string machines, string expected)

@@ -86,6 +86,7 @@ internal sealed class ClusterSurvey
             .Concat(OldDiskFindings.Of(this))
             .Concat(NodeFindings.Of(this))
             .Concat(RequestFindings.Of(this))
+            .Concat(DriverFindings.Of(this))
             .Concat(UpkeepFindings.Of(this));
         return [.. all.OrderByDescending(static finding => finding.Outage)];
     }

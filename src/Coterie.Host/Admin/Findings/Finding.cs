@@ -39,6 +39,7 @@ internal static class FindingKinds
     public const string VotersDown = "voters-down";
     public const string MajorityLost = "majority-lost";
     public const string RequestsFail = "requests-fail";
+    public const string DriverIgnoresPorts = "driver-ignores-ports";
     public const string SlowDisk = "slow-disk";
     public const string BadNetwork = "bad-network";
     public const string Starved = "too-little-cpu-time";

@@ -9,6 +9,7 @@ using Coterie.Host.Network.Tls;
 using Coterie.Node;
 using Coterie.Server;
 using Coterie.Storage;
+using Coterie.Storage.Rocks;
 
 namespace Coterie.Host.Admin;
 
@@ -39,11 +40,13 @@ internal sealed class NodeMeter : IDisposable
         AddHints(node.Counters.Hints);
         AddReplica();
         AddWriter();
+        AddCompactions(engine as RocksEngine);
         AddTransport();
         RepairMeter.Add(_meter, node);
         GroupMeter.Add(_meter, node);
         FeedMeter.Add(_meter, node);
         PartitionMeter.Add(_meter, node);
+        TableMeter.Add(_meter, node, engine);
         if (certificates is not null)
         {
             Gauge("certificate_seconds_left", "Time until this node's certificate, or an issuer's, expires", () => (long)(certificates.EndsAt - time.GetUtcNow()).TotalSeconds);
@@ -183,6 +186,15 @@ internal sealed class NodeMeter : IDisposable
         Counter("writer_refused_writes", "Writes refused because the queue was full", () => _node.WriterCounts.RefusedWrites);
         Counter("writer_full_writes", "Writes refused because the disk was full", () => _node.WriterCounts.FullWrites);
         Counter("writer_failed_writes", "Writes that failed in the store", () => _node.WriterCounts.FailedWrites);
+    }
+
+    /// <param name="files">Null for a store in memory.</param>
+    private void AddCompactions(RocksEngine? files)
+    {
+        Gauge("storage_compaction_debt_bytes", "Bytes that compactions have yet to rewrite", () => files?.CompactionDebtBytes() ?? 0);
+        Counter("storage_write_stalls", "Batches of writes that waited for a flush or a compaction", () => files?.WriteStalls.Count ?? 0);
+        _meter.CreateObservableCounter(
+            "coterie.storage_write_stall_seconds", () => files?.WriteStalls.Time.TotalSeconds ?? 0, null, "How long those batches waited");
     }
 
     private void AddTransport()

@@ -119,6 +119,9 @@ public sealed record StatusReport(
     /// <summary>The node's share of its machine's cores. Null in a development cluster, and from versions up to 0.11.0.</summary>
     public int? Cores { get; init; }
 
+    /// <summary>The connected drivers that tell nodes apart by IP address alone. Null from versions up to 0.12.0.</summary>
+    public IReadOnlyList<string>? DriversIgnoringPorts { get; init; }
+
     /// <summary>The interval of background comparisons, or 0 if they are off. Null from versions before 0.11.0.</summary>
     public double? RepairIntervalSeconds { get; init; }
 

@@ -96,6 +96,10 @@ internal static class AdminRoutes
         };
     }
 
+    /// <summary>Whether <c>/readyz</c> succeeds.</summary>
+    public static bool IsReady(CoterieNode node, HostOptions options) =>
+        Ready(node, options, QueryCollection.Empty).Status == StatusCodes.Status200OK;
+
     private static async Task<StatusReport> StatusAsync(CoterieNode node, IStorageEngine engine, TimeProvider time, long started, CancellationToken gone)
     {
         var status = node.Status;
@@ -110,6 +114,7 @@ internal static class AdminRoutes
             TakesRequests = status.TakesRequests,
             ConnectFailures = ConnectFailureReport.Of(node.Messenger?.Peers() ?? []),
             RecoversVotes = node.RecoversVotes,
+            DriversIgnoringPorts = [.. node.DriversIgnoringPorts],
             Tables = ClusterReports.Tables(node.Metadata, node.Repair?.Pairs() ?? [], time.GetUtcNow()),
             Groups = ClusterReports.Groups(node.Groups, node.DifferingIn),
             Feeds = [.. node.FeedBacklogs.Select(static feed => new FeedReport(feed.Keyspace, feed.Table, feed.Writes, feed.Age.TotalSeconds))],

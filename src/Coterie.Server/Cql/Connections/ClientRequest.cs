@@ -1,6 +1,7 @@
 using System.Buffers;
 using Coterie.Cql.Plans;
 using Coterie.Model.Pooling;
+using Coterie.Model.Schema;
 using Coterie.Protocol;
 using Coterie.Server.Cql.Messages;
 using Coterie.Server.Cql.Prepared;
@@ -78,6 +79,9 @@ public sealed class ClientRequest
 
     /// <summary>The kind of request. Set once its statement is known.</summary>
     public RequestKind Kind { get; set; }
+
+    /// <summary>The first table that the request reads or writes. Null for a system table, and until the statement is known.</summary>
+    internal TableSchema? Table { get; set; }
 
     /// <summary>The <c>TimeProvider</c> timestamp at which the frame had fully arrived. For a throttled request, the time at which it was admitted.</summary>
     public long ArrivedAt { get; set; }
@@ -159,6 +163,7 @@ public sealed class ClientRequest
         Rows.Clear();
         IsParsed = false;
         Kind = RequestKind.Other;
+        Table = null;
         Parameters.Clear();
         Values.Clear();
         OwnValues.Clear();

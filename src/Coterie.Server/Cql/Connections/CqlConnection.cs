@@ -129,7 +129,7 @@ internal sealed class CqlConnection
     public void Answered(ClientRequest request)
     {
         var elapsed = _services.Time.GetElapsedTime(request.ArrivedAt);
-        _services.Counters.Answered(request.Kind, elapsed);
+        _services.Counters.Answered(request.Kind, request.Table, elapsed);
         _services.Shedder.Answered(elapsed);
         _services.OnAnswered?.Invoke(request, elapsed);
         _requests.FreeStream(request.Header.Stream);

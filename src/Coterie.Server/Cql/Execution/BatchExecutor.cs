@@ -29,6 +29,7 @@ internal sealed class BatchExecutor(CqlServices services, ModificationExecutor m
         {
             var compiled = Compile(request, statement);
             var plan = PlanOf(compiled);
+            request.Table ??= plan.Table;
             if (plan.IsConditional)
             {
                 await ExecuteConditionalAsync(request, compiled);

@@ -230,8 +230,7 @@ internal sealed class RequestDispatcher : IRequestDispatcher
         if (_services.Status().Refusal is { } refusal && (plan is null or SchemaPlan or AccessPlan || RoleLimiters.IsLimited(plan)))
         {
             // The Node.js driver repeats only idempotent statements after IsBootstrapping. Some other drivers give up after Unavailable.
-            var isNodeJs = request.Session.StartupOptions.GetValueOrDefault("DRIVER_NAME", "").Contains("Node.js", StringComparison.Ordinal);
-            throw new ClientErrorException(isNodeJs ? ErrorCode.Unavailable : ErrorCode.Bootstrapping, refusal);
+            throw new ClientErrorException(DriverTraits.IsNodeJs(request.Session) ? ErrorCode.Unavailable : ErrorCode.Bootstrapping, refusal);
         }
     }
 
@@ -264,14 +263,14 @@ internal sealed class RequestDispatcher : IRequestDispatcher
     {
         switch (statement.Compiled.Plan)
         {
-            case SelectPlan:
-                request.Kind = RequestKind.Read;
+            case SelectPlan select:
+                (request.Kind, request.Table) = (RequestKind.Read, statement.Compiled.Keyspace is null ? null : select.Table);
                 return _select.ExecuteAsync(request, statement);
-            case ModificationPlan:
-                request.Kind = RequestKind.Write;
+            case ModificationPlan modification:
+                (request.Kind, request.Table) = (RequestKind.Write, modification.Table);
                 return _modifications.ExecuteAsync(request, statement);
-            case BatchPlan:
-                request.Kind = RequestKind.Write;
+            case BatchPlan batch:
+                (request.Kind, request.Table) = (RequestKind.Write, batch.Statements is [var first, ..] ? first.Plan.Table : null);
                 return _batches.ExecuteTextAsync(request, statement);
             case SchemaPlan schema:
                 return ChangeAsync(request, statement, _schema.ChangeAsync(request, schema));
