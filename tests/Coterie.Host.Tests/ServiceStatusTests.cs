@@ -66,9 +66,10 @@ public sealed class ServiceStatusTests : IDisposable
     {
         var (status, lines) = (new ServiceStatus(ServiceState.Starting, "it waits"), Channel.CreateUnbounded<string>());
         var time = new FakeTimeProvider();
-        await using var line = new ServiceStatusLine(() => status, text => lines.Writer.TryWrite(text));
+        await using var line = new ServiceStatusLine(
+            () => status, () => !status.TakesRequests, new ServiceReport(time, text => lines.Writer.TryWrite(text)));
         line.Start(time, error => lines.Writer.TryComplete(error));
-        Assert.Equal("starting (it waits)", await lines.Reader.ReadAsync(Cancel));
+        Assert.Equal($"{ServiceManager.StillStarting}\nSTATUS=starting (it waits)", await lines.Reader.ReadAsync(Cancel));
 
         status = new ServiceStatus(ServiceState.Serving);
         await Until.TrueAsync("the line changes", () =>
@@ -76,7 +77,27 @@ public sealed class ServiceStatusTests : IDisposable
             time.Advance(TimeSpan.FromSeconds(1));
             return lines.Reader.Count > 0;
         });
-        Assert.Equal("serving clients", await lines.Reader.ReadAsync(Cancel));
+        Assert.Equal("READY=1\nSTATUS=serving clients", await lines.Reader.ReadAsync(Cancel));
+    }
+
+    [Fact]
+    public void The_start_of_a_member_without_a_majority_is_complete_after_a_bounded_wait()
+    {
+        var (time, sent) = (new FakeTimeProvider(), new List<string>());
+        var report = new ServiceReport(time, sent.Add);
+
+        // The time before the node answers does not count.
+        report.Opening("waiting for node1");
+        time.Advance(ServiceReport.ReadyWaitMax);
+        report.Update("starting", isAwaited: true);
+        Assert.All(sent, static message => Assert.StartsWith(ServiceManager.StillStarting, message, StringComparison.Ordinal));
+
+        sent.Clear();
+        time.Advance(ServiceReport.ReadyWaitMax);
+        report.Update("starting", isAwaited: true);
+        report.Update("starting", isAwaited: true);
+        report.Update("serving clients", isAwaited: false);
+        Assert.Equal(["READY=1\nSTATUS=starting", "STATUS=serving clients"], sent);
     }
 
     /// <returns>The body of an answer with status 503; null for any other, or if the node does not listen yet.</returns>

@@ -21,7 +21,7 @@ internal sealed class MachineSupervisor : IDisposable
     private static readonly TimeSpan RestartPause = TimeSpan.FromSeconds(2);
 
     /// <summary>
-    /// The pause before a node that has refused to start is tried again. The cause may pass, as a failed name lookup does.
+    /// The pause before a node that has refused to start is tried again. The cause may pass, as a port that is in use does.
     /// </summary>
     private static readonly TimeSpan RefusalPause = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan PollPause = TimeSpan.FromMilliseconds(500);
@@ -50,7 +50,7 @@ internal sealed class MachineSupervisor : IDisposable
 
     /// <summary>The numbers of the nodes that have refused to start, and wait for their next attempt.</summary>
     private readonly ConcurrentDictionary<int, bool> _refusing = [];
-    private volatile bool _isReady;
+    private readonly ServiceReport _service = new(TimeProvider.System, ServiceManager.Notify);
     private volatile bool _hasServed;
 
     private MachineSupervisor(NodeArguments arguments, List<HostOptions> nodes, CancellationToken stop) =>
@@ -60,14 +60,8 @@ internal sealed class MachineSupervisor : IDisposable
 
     /// <param name="nodes">The valid options of all nodes, in order.</param>
     /// <returns>The exit code: that of a refusal if there was one, and else that of the first node that ended badly.</returns>
-    public static async Task<int> RunAsync(NodeArguments arguments, List<HostOptions> nodes)
+    public static async Task<int> RunAsync(NodeArguments arguments, List<HostOptions> nodes, CancellationToken stop)
     {
-        using var signals = new StopSignals();
-        if (arguments.ExitWithParent)
-        {
-            signals.RequestWhenInputEnds();
-        }
-
         try
         {
             // A later node might otherwise create it as its parent directory, with wider rights.
@@ -79,7 +73,7 @@ internal sealed class MachineSupervisor : IDisposable
             return ExitCodes.Configuration;
         }
 
-        using var supervisor = new MachineSupervisor(arguments, nodes, signals.Token);
+        using var supervisor = new MachineSupervisor(arguments, nodes, stop);
         return await supervisor.RunAsync();
     }
 
@@ -189,7 +183,7 @@ internal sealed class MachineSupervisor : IDisposable
                 line => Console.Out.WriteLine(MachineShare.Marked(number, line)),
                 line => Console.Error.WriteLine(MachineShare.Marked(number, line)),
                 MachineShare.Variables(_nodes.Count, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes, Environment.ProcessorCount));
-            Say($"node{number} started: pid {child.Id}, data {_nodes[number - 1].DataDirectory}");
+            Console.WriteLine($"coterie: node{number} started: pid {child.Id}, data {_nodes[number - 1].DataDirectory}");
             return child;
         }
         catch (Win32Exception e)
@@ -222,18 +216,18 @@ internal sealed class MachineSupervisor : IDisposable
 
     /// <summary>A refusal fails the service's start, as with a single node. Later, members keep serving without the node.</summary>
     private bool ServesWithout(int number) =>
-        _isReady && Numbers.Any(other => other != number && NodeFiles.IsMember(_nodes[other - 1].DataDirectory));
+        _service.HasStarted && Numbers.Any(other => other != number && NodeFiles.IsMember(_nodes[other - 1].DataDirectory));
 
-    /// <summary>Tells systemd when all nodes answer, and from then on whether they serve clients.</summary>
+    /// <summary>Keeps systemd informed of the nodes' state.</summary>
     private async Task ReportAsync()
     {
         using var client = new AdminClient();
+        var members = Numbers.Where(number => NodeFiles.IsMember(_nodes[number - 1].DataDirectory)).ToList();
         try
         {
-            string? shown = null;
-            while (!_hasServed || ServiceManager.IsListening)
+            while (!_hasServed || !_service.HasStarted || ServiceManager.IsListening)
             {
-                await Task.Delay(_hasServed ? WatchPause : PollPause, _stop.Token);
+                await Task.Delay(_hasServed && _service.HasStarted ? WatchPause : PollPause, _stop.Token);
                 var expected = Numbers.Where(number => !_ended.TryGetValue(number, out var code) || code != ExitCodes.Success).ToList();
                 if (!_hasServed && expected.FindAll(number => _crashes.GetValueOrDefault(number) < CrashesAwaitedMax) is [_, ..] sound)
                 {
@@ -242,24 +236,16 @@ internal sealed class MachineSupervisor : IDisposable
 
                 var reports = await Task.WhenAll(expected.Select(number => StatusAsync(client, number)));
                 _stop.Token.ThrowIfCancellationRequested();
-                if (!_isReady && Array.IndexOf(reports, null) is >= 0 and var silent)
+                if (!_service.HasStarted && Array.IndexOf(reports, null) is >= 0 and var silent)
                 {
-                    ServiceManager.StillStarting($"waiting for node{expected[silent]}");
+                    _service.Opening($"waiting for node{expected[silent]}");
                     continue;
-                }
-
-                if (!_isReady)
-                {
-                    _isReady = true;
-                    ServiceManager.Ready();
                 }
 
                 _hasServed |= Array.TrueForAll(reports, static report => report is { Serving: true });
                 var line = expected.Zip(reports, TroubleOf).OfType<string>().FirstOrDefault() ?? "serving clients";
-                if (line != shown)
-                {
-                    ServiceManager.Status(shown = line);
-                }
+                var awaited = _service.HasStarted || !ServiceManager.IsListening ? [] : members.Intersect(expected);
+                _service.Update(line, (await Task.WhenAll(awaited.Select(number => IsReadyAsync(client, number)))).Contains(false));
             }
         }
         catch (OperationCanceledException)
@@ -277,6 +263,19 @@ internal sealed class MachineSupervisor : IDisposable
     private async Task<StatusReport?> StatusAsync(AdminClient client, int number) =>
         await client.TryGetAsync(_nodes[number - 1].AdminAddress, "/api/status", AdminJson.Default.StatusReport, _stop.Token) is { } report
             && _running.TryGetValue(number, out var child) && report.ProcessId == child.Id ? report : null;
+
+    private async Task<bool> IsReadyAsync(AdminClient client, int number)
+    {
+        try
+        {
+            await client.GetTextAsync(_nodes[number - 1].AdminAddress, "/readyz", _stop.Token);
+            return true;
+        }
+        catch (IOException)
+        {
+            return false;
+        }
+    }
 
     private bool StaysOut(int number) => NodeFiles.StaysOut(_nodes[number - 1].DataDirectory, _nodes[number - 1].RejoinToken);
 }

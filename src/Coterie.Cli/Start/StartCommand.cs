@@ -94,7 +94,8 @@ internal static class StartCommand
             {
                 Number = result.GetValue(number),
             };
-            return NodeHost.RunAsync(arguments, StartConsoleAsync, nodes => MachineSupervisor.RunAsync(arguments, nodes));
+            JournalWriter.Install();
+            return NodeHost.RunAsync(arguments, StartConsoleAsync, (nodes, stop) => MachineSupervisor.RunAsync(arguments, nodes, stop));
         });
         return command;
     }

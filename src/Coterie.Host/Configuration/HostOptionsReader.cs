@@ -166,6 +166,7 @@ public static class HostOptionsReader
             DynamoAddress = addresses.Dynamo,
             Doubts = settings.Doubts,
             Remarks = settings.Remarks,
+            Unresolved = settings.Unresolved,
         };
         if (problems.Count > 0 || clusterName is null || dataDirectory is null || cql is null || peer is null || localAdmin is null)
         {
@@ -434,4 +435,7 @@ public sealed record StartTargets(string? ClusterName, string? DataDirectory, IP
 
     /// <summary>Warnings about settings that a working node may have to keep. Unlike doubts, they do not fail a check.</summary>
     internal IReadOnlyList<string> Remarks { get; init; } = [];
+
+    /// <inheritdoc cref="SettingReader.Unresolved"/>
+    internal IReadOnlyList<string> Unresolved { get; init; } = [];
 }

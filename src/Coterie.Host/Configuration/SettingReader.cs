@@ -20,6 +20,9 @@ internal sealed class SettingReader(IReadOnlyDictionary<string, Setting> setting
     /// <summary>Warnings about settings that a working node may have to keep.</summary>
     public List<string> Remarks { get; } = [];
 
+    /// <summary>Those problems that are about a name without an address.</summary>
+    public List<string> Unresolved { get; } = [];
+
     public string? RequiredText(string key)
     {
         var text = Text(key, "");
@@ -268,6 +271,7 @@ internal sealed class SettingReader(IReadOnlyDictionary<string, Setting> setting
         if (address is null)
         {
             Report(key, setting, "does not resolve: no address is known for that name");
+            Unresolved.Add(problems[^1]);
         }
 
         return address;

@@ -23,11 +23,31 @@ public static partial class NodeHost
     public static Task<int> RunAsync(NodeArguments arguments, StartConsole console) => RunAsync(arguments, console, supervise: null);
 
     /// <param name="supervise">Runs the nodes as child processes if <c>Nodes</c> asks for several, and returns the exit code.</param>
-    internal static async Task<int> RunAsync(NodeArguments arguments, StartConsole console, Func<List<HostOptions>, Task<int>>? supervise)
+    internal static async Task<int> RunAsync(
+        NodeArguments arguments, StartConsole console, Func<List<HostOptions>, CancellationToken, Task<int>>? supervise)
     {
+        using var signals = new StopSignals();
+        if (arguments.ExitWithParent)
+        {
+            signals.RequestWhenInputEnds();
+        }
+
         try
         {
-            return await OpenAndRunAsync(arguments, console, supervise);
+            var check = await StartCheck.WaitForNetworkAsync(arguments, TimeProvider.System, signals.Token);
+            if (check.IsWaiting)
+            {
+                return ExitCodes.Success;
+            }
+
+            if (check.Nodes.Count > 1 && supervise is null)
+            {
+                check.Problems.Add(OnlyOneNode);
+            }
+
+            return check.Problems.Count > 0 ? check.Report()
+                : check.Nodes.Count > 1 ? await supervise!(check.Nodes.ConvertAll(static node => node.Options!), signals.Token)
+                : await OpenAndRunAsync(check, console, signals.Token);
         }
         catch (IOException e) when (DataDirectory.IsOutOfSpace(e))
         {
@@ -36,40 +56,19 @@ public static partial class NodeHost
         }
     }
 
-    private static async Task<int> OpenAndRunAsync(
-        NodeArguments arguments, StartConsole console, Func<List<HostOptions>, Task<int>>? supervise)
+    private static async Task<int> OpenAndRunAsync(StartCheck check, StartConsole console, CancellationToken stopRequested)
     {
-        var problems = new List<string>();
-        var nodes = ReadNodes(arguments, problems);
-        var (options, targets) = nodes[0];
-        nodes.ForEach(node => CheckEnvironment(node.Targets, problems));
-        if (nodes.Count > 1)
-        {
-            if (supervise is null)
-            {
-                problems.Add(OnlyOneNode);
-            }
-            else if (problems.Count == 0)
-            {
-                return await supervise(nodes.ConvertAll(static node => node.Options!));
-            }
-        }
-
-        using var directory = options is not null && problems.Count == 0 ? DataDirectory.TryOpen(options, problems) : null;
+        var (options, targets) = check.Nodes[0];
+        using var directory = options is null ? null : DataDirectory.TryOpen(options, check.Problems);
         if (options is null || directory is null)
         {
-            return Report(problems, nodes);
+            return check.Report();
         }
 
         directory.WritePid();
         using var memory = new IdleMemory(TimeProvider.System);
         NativeHeap.FitTo(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes);
         HeapRoom.ReleaseWhenShort(memory, NativeHeap.Trim);
-        using var signals = new StopSignals();
-        if (arguments.ExitWithParent)
-        {
-            signals.RequestWhenInputEnds();
-        }
 
         IReadOnlyList<string> last;
         int exitCode;
@@ -81,7 +80,7 @@ public static partial class NodeHost
             }
 
             await using var beside = new ConsoleBeside(console, options, logging);
-            using var stop = CancellationTokenSource.CreateLinkedTokenSource(signals.Token);
+            using var stop = CancellationTokenSource.CreateLinkedTokenSource(stopRequested);
             var watching = AdvertisedNameWatch.RunAsync(options, TimeProvider.System, stop);
             (exitCode, last) = await RunAsync(options, directory, logging, beside, stop.Token);
             await stop.CancelAsync();
@@ -104,59 +103,7 @@ public static partial class NodeHost
     /// Reports all configuration errors and warnings without starting a node. Ports and the data directory are not checked, because a
     /// running node with this configuration would hold them.
     /// </summary>
-    public static int Check(NodeArguments arguments)
-    {
-        var problems = new List<string>();
-        return Report(problems, ReadNodes(arguments, problems));
-    }
-
-    /// <summary>Reads the options of all nodes that the process is to run or supervise. If the first has problems, only its own.</summary>
-    private static List<(HostOptions? Options, StartTargets Targets)> ReadNodes(NodeArguments arguments, List<string> problems)
-    {
-        List<(HostOptions? Options, StartTargets Targets)> nodes = [Read(arguments.Number ?? 1)];
-        if (arguments.Number is null && nodes[0].Options is { } first)
-        {
-            nodes.AddRange(Enumerable.Range(2, first.Nodes - 1).Select(Read));
-            MachineChecks.CheckApart(nodes.ConvertAll(static node => node.Targets), problems);
-            MachineChecks.CheckNoneForgotten(first.DataDirectory, first.Nodes, problems);
-            MachineChecks.CheckMemory(nodes.Count, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes, problems);
-        }
-
-        return nodes;
-
-        (HostOptions?, StartTargets) Read(int number) => (
-            HostOptionsReader.ReadNode(
-                number, arguments.ConfigFile, Environment.GetEnvironmentVariables(), arguments.Settings, problems, out var targets),
-            targets);
-    }
-
-    /// <summary>Prints the problems and the nodes' warnings, and returns the exit code.</summary>
-    private static int Report(List<string> problems, List<(HostOptions? Options, StartTargets Targets)> nodes)
-    {
-        var lines = problems.Union(nodes.SelectMany(static node => node.Targets.Doubts)).ToList();
-        lines.ForEach(static line => Console.Error.WriteLine($"coterie: {line}"));
-        foreach (var remark in nodes[0].Targets.Remarks)
-        {
-            Console.Error.WriteLine($"coterie: warning: {remark}");
-        }
-
-        return lines.Count == 0 ? ExitCodes.Success : ExitCodes.Configuration;
-    }
-
-    private static void CheckEnvironment(StartTargets targets, List<string> problems)
-    {
-        if (DescriptorBudget.SystemLimit() is var limit && limit < DescriptorBudget.LeastLimit)
-        {
-            problems.Add($"the limit on open files (ulimit -n) is {limit}; a node needs at least {DescriptorBudget.LeastLimit}");
-        }
-
-        foreach (var (key, address) in MachineChecks.AddressesOf(targets))
-        {
-            PortCheck.Run(key, address, problems);
-        }
-
-        DataDirectory.Check(targets, problems);
-    }
+    public static int Check(NodeArguments arguments) => new StartCheck(arguments).Report();
 
     /// <summary>Runs the node, and restarts it with an empty store each time its store is set aside.</summary>
     private static async Task<(int ExitCode, IReadOnlyList<string> LastLines)> RunAsync(

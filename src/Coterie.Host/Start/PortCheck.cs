@@ -10,16 +10,23 @@ namespace Coterie.Host.Start;
 /// </summary>
 public static class PortCheck
 {
-    internal static void Run(string key, IPEndPoint? address, List<string> problems)
+    /// <param name="absent">Gets the problem too if the machine lacks the address.</param>
+    internal static void Run(string key, IPEndPoint address, List<string> problems, List<string> absent)
     {
-        if (address is not null && ProblemWith(address) is { } problem)
+        if (ErrorOf(address) is { } error)
         {
-            problems.Add($"{key} {address}: {problem}");
+            problems.Add($"{key} {address}: {Describe(error)}");
+            if (error.SocketErrorCode == SocketError.AddressNotAvailable)
+            {
+                absent.Add(problems[^1]);
+            }
         }
     }
 
     /// <summary>Returns why the address cannot be listened on, or null if it can.</summary>
-    public static string? ProblemWith(IPEndPoint address)
+    public static string? ProblemWith(IPEndPoint address) => ErrorOf(address) is { } error ? Describe(error) : null;
+
+    private static SocketException? ErrorOf(IPEndPoint address)
     {
         try
         {
@@ -30,7 +37,7 @@ public static class PortCheck
         }
         catch (SocketException e)
         {
-            return Describe(e);
+            return e;
         }
     }
 

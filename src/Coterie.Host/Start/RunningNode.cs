@@ -254,8 +254,10 @@ internal sealed partial class RunningNode : IAsyncDisposable
 
             if (isService && ServiceManager.IsListening)
             {
-                ServiceManager.Ready();
-                running._node.Supervise(running._statusLine = new ServiceStatusLine(() => running._node.Status, ServiceManager.Status));
+                var (node, wasMember) = (running._node, directory.HasBeenMember);
+                var report = new ServiceReport(running._time, ServiceManager.Notify);
+                running._statusLine = new ServiceStatusLine(() => node.Status, () => wasMember && !AdminRoutes.IsReady(node, options), report);
+                node.Supervise(running._statusLine);
             }
 
             await running._node.StartAsync(stop);

@@ -1,8 +1,6 @@
 using System.Globalization;
 using System.Net;
 using System.Net.Http.Json;
-using System.Net.Sockets;
-using System.Text;
 using System.Text.Json.Nodes;
 using Coterie.Processes.Fixtures;
 
@@ -13,13 +11,13 @@ public sealed class MachineTests : IDisposable
 {
     private readonly TemporaryDirectory _directory = new();
     private readonly HttpClient _http = new();
-    private readonly Socket _systemd = new(AddressFamily.Unix, SocketType.Dgram, ProtocolType.Unspecified);
+    private readonly NotifySocket _systemd;
     private readonly NodeConfiguration _machine;
 
     public MachineTests()
     {
         _machine = NodeConfiguration.Cluster(_directory.Path, 1)[0];
-        _systemd.Bind(new UnixDomainSocketEndPoint(_directory["notify"]));
+        _systemd = new NotifySocket(_directory["notify"]);
     }
 
     public void Dispose()
@@ -34,9 +32,9 @@ public sealed class MachineTests : IDisposable
     public async Task One_service_runs_two_nodes_and_loses_one_by_a_leave()
     {
         await using var service = Start(nodes: 2);
-        await NotifiedAsync("READY=1");
+        await _systemd.ReceiveAsync("READY=1");
         var (first, second) = (await StatusAsync(1), await StatusAsync(2));
-        await NotifiedAsync("STATUS=serving clients");
+        await _systemd.ReceiveAsync("STATUS=serving clients");
         await using var client = await Client.ConnectAsync(_machine.Cql);
         await client.CreateTableAsync(replicas: 1);
         await client.AskAsync($"BEGIN UNLOGGED BATCH {string.Concat(Enumerable.Range(0, 20).Select(Insert))} APPLY BATCH");
@@ -52,7 +50,7 @@ public sealed class MachineTests : IDisposable
         try
         {
             Assert.Equal(HttpStatusCode.ServiceUnavailable, await ReadinessAsync());
-            await NotifiedAsync("STATUS=node2 is not answering");
+            await _systemd.ReceiveAsync("STATUS=node2 is not answering");
         }
         finally
         {
@@ -116,7 +114,7 @@ public sealed class MachineTests : IDisposable
 
         try
         {
-            await NotifiedAsync("STATUS=serving clients");
+            await _systemd.ReceiveAsync("STATUS=serving clients");
             Assert.True((bool)(await StatusAsync(1))["serving"]!);
         }
         finally
@@ -128,22 +126,10 @@ public sealed class MachineTests : IDisposable
     private CoterieProcess Start(int nodes)
     {
         _machine.Settings["Nodes"] = nodes;
-        var start = CoterieCommand.StartInfo(CoterieCommand.Path, ["start", "--exit-with-parent", "--config", _machine.Write()]);
-        start.Environment["NOTIFY_SOCKET"] = _directory["notify"];
-        return new CoterieProcess(start);
+        return _systemd.Start(_machine);
     }
 
     private string Admin(int node) => $"{_machine.Address}:{Addresses.AdminPort + node - 1}";
-
-    private async Task NotifiedAsync(string state)
-    {
-        using var maxWait = new CancellationTokenSource(TimeSpan.FromMinutes(2));
-        var buffer = new byte[1024];
-        while (!Encoding.UTF8.GetString(buffer, 0, await _systemd.ReceiveAsync(buffer, maxWait.Token)).Split('\n').Contains(state))
-        {
-            // Another state was reported.
-        }
-    }
 
     private async Task<JsonNode> StatusAsync(int node) =>
         (await _http.GetFromJsonAsync<JsonNode>($"http://{Admin(node)}/api/status", TestContext.Current.CancellationToken))!;

@@ -42,6 +42,40 @@ public sealed class ServiceTests : IDisposable
         Assert.Equal(0, await process.ExitAsync());
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public async Task A_member_serves_when_systemd_is_told_that_it_has_started(int nodes)
+    {
+        var node = NodeConfiguration.Cluster(_directory.Path, 1)[0];
+        node.Settings["Nodes"] = nodes;
+        await (await node.StartUpAsync()).DisposeAsync();
+        using var systemd = new NotifySocket(_directory["notify"]);
+        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
+
+        await using var service = systemd.Start(node);
+        await systemd.ReceiveAsync("READY=1");
+
+        Assert.Equal("ready\n", await http.GetStringAsync($"http://{node.Admin}/readyz", TestContext.Current.CancellationToken));
+    }
+
+    [Fact]
+    public async Task A_node_waits_for_an_address_that_the_machine_does_not_have_yet()
+    {
+        var node = NodeConfiguration.Cluster(_directory.Path, 1)[0];
+        node.Settings["Metrics"] = new JsonObject { ["Address"] = "192.0.2.1:9181" };
+        await using var process = node.Start("--insecure-no-auth-no-tls");
+        await process.LineAsync("waiting for the network: Metrics:Address 192.0.2.1:9181: this machine does not have that address");
+
+        // Every attempt reads the configuration again. The file is replaced in one step, so that none finds half of it.
+        var path = Path.Combine(node.Directory, "coterie.json");
+        node.Settings.Remove("Metrics");
+        await File.WriteAllTextAsync($"{path}.new", node.Settings.ToJsonString(), TestContext.Current.CancellationToken);
+        File.Move($"{path}.new", path, overwrite: true);
+
+        await process.LineAsync(" Up: ");
+    }
+
     [Fact]
     public async Task SIGTERM_drains_in_flight_requests_and_exits_with_success()
     {

@@ -1,0 +1,40 @@
+using System.Net.Sockets;
+using System.Text;
+
+namespace Coterie.Processes.Fixtures;
+
+/// <summary>The socket at which systemd takes a service's reports.</summary>
+internal sealed class NotifySocket : IDisposable
+{
+    private readonly Socket _socket = new(AddressFamily.Unix, SocketType.Dgram, ProtocolType.Unspecified);
+    private readonly Queue<string> _received = [];
+    private readonly string _path;
+
+    public NotifySocket(string path) => _socket.Bind(new UnixDomainSocketEndPoint(_path = path));
+
+    /// <summary>Starts a node, or a machine's nodes, as a service that reports here.</summary>
+    public CoterieProcess Start(NodeConfiguration node)
+    {
+        var start = CoterieCommand.StartInfo(CoterieCommand.Path, ["start", "--exit-with-parent", "--config", node.Write()]);
+        start.Environment["NOTIFY_SOCKET"] = _path;
+        return new CoterieProcess(start);
+    }
+
+    /// <summary>Waits for a state, such as <c>READY=1</c>, and skips those before it.</summary>
+    public async Task ReceiveAsync(string state)
+    {
+        using var maxWait = new CancellationTokenSource(TimeSpan.FromMinutes(2));
+        var buffer = new byte[1024];
+        do
+        {
+            if (_received.Count == 0)
+            {
+                var message = Encoding.UTF8.GetString(buffer, 0, await _socket.ReceiveAsync(buffer, maxWait.Token));
+                Array.ForEach(message.Split('\n'), _received.Enqueue);
+            }
+        }
+        while (_received.Dequeue() != state);
+    }
+
+    public void Dispose() => _socket.Dispose();
+}
