@@ -40,7 +40,7 @@ check "the pods get the bucket's keys and authority" prints \
     'keys,key:AWS_ACCESS_KEY_ID.*keys,key:AWS_SECRET_ACCESS_KEY.*private.*path:s3-ca.crt' compact statefulset "${everything[@]}"
 check "the account takes a role" prints 'annotations:role:r' compact account "${everything[@]}"
 check "a new role restarts the pods" prints yes restarts --set serviceAccount.annotations.role=r
-check "an existing account runs the pods, may read zones, and is not created" same 2 \
+check "an existing account runs the pods, runs the check, may read zones, and is not created" same 3 \
     "$(render "${own_secrets[@]}" --set serviceAccount.existingName=mine 2>&1 | grep -cE '[nN]ame: mine|^kind: ServiceAccount')"
 for value in replicas=0 replicaCount=5 storage.size=big newCluster=maybe backup.every=5m backup.to=s3://id:secret@bucket; do
     check "the schema refuses $value" refuses "${value%%[.=]*}" render --set "$value"
@@ -90,5 +90,7 @@ check "an image of 0.11 keeps to IPv4" omits '\[::\]' render "${everything[@]}" 
 check "a pod is not ready at its predecessor's address" prints 'readyz.*address=local' only statefulset
 check "values of an earlier chart give the hooks small resources" prints 'cpu:250m' compact shrink-hook --set hooks=null
 check "the nodes' names have an address of each family" prints PreferDualStack only services
-check "OpenShift can choose the user of every pod" omits 'runAsUser|runAsGroup|fsGroup:' \
+check "OpenShift can choose the user of every pod" omits 'runAsUser|runAsGroup|fsGroup:' render "${own_secrets[@]}" --set openShift=true
+check "the check runs under the nodes' account" prints 'serviceAccountName: db-coterie' only check-hook
+check "values that clear the user still work" omits 'runAsUser|runAsGroup|fsGroup:' \
     render "${own_secrets[@]}" --set podSecurityContext.runAsUser=null,podSecurityContext.runAsGroup=null,podSecurityContext.fsGroup=null

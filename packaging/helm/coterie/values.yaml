@@ -41,6 +41,7 @@ tls:
   # A secret with the keys `tls.crt`, `tls.key` and `ca.crt`. Without one, an authority and a certificate are generated.
   existingSecret: ""
   # A secret with the keys `tls.crt` and `tls.key` of an authority. It signs the generated certificate instead of a new authority.
+  # For an intermediate authority, `tls.crt` has its chain, and `ca.crt` the root.
   authoritySecret: ""
   # How long a generated certificate is valid. An upgrade in the second half of that time renews it.
   days: 730
@@ -138,7 +139,9 @@ prometheus:
   # A secret with the key `token`, for reading metrics. Without one, a token is generated.
   existingSecret: ""
 
-# For all pods. On OpenShift, set runAsUser, runAsGroup and fsGroup to null.
+# Leaves runAsUser, runAsGroup and fsGroup out of all pods, so that OpenShift can choose them.
+openShift: false
+# For all pods.
 podSecurityContext:
   runAsNonRoot: true
   runAsUser: 10001

@@ -2,7 +2,9 @@
 {{- define "coterie.pod" -}}
 automountServiceAccountToken: false
 enableServiceLinks: false
-securityContext: {{- toYaml .Values.podSecurityContext | nindent 2 }}
+{{- $security := .Values.podSecurityContext | default dict }}
+{{- if .Values.openShift }}{{ $security = omit $security "runAsUser" "runAsGroup" "fsGroup" }}{{ end }}
+securityContext: {{- toYaml $security | nindent 2 }}
 {{- with .Values.image.pullSecrets }}
 imagePullSecrets:
   {{- range . }}

@@ -25,16 +25,20 @@
 {{- $hosts = concat $hosts (list (printf "%s.%s.svc" $name $namespace) (printf "%s.%s" $name $namespace) $name "localhost") }}
 {{- $hosts = concat $hosts .Values.tls.extraNames }}
 {{- $days := int .Values.tls.days }}
-{{- $request := list $hosts $days .Values.tls.generation (get $authority "tls.crt") | toJson | sha256sum }}
+{{- /* Nodes trust a chain only up to a root. cert-manager keeps the root of an intermediate authority in ca.crt. */}}
+{{- $own := get $authority "tls.crt" }}
+{{- $root := get $authority "ca.crt" | default $own }}
+{{- $request := concat (list $hosts $days .Values.tls.generation) (list $own $root | uniq) | toJson | sha256sum }}
 
 {{- $old := lookup "v1" "Secret" $namespace (include "coterie.tlsSecret" .) }}
 {{- $data := $old.data }}
 {{- $renewAfter := dig "metadata" "annotations" "coterie/renew-after" "0" $old }}
 {{- $now := now | unixEpoch | int64 }}
 {{- if or (ne $request (dig "metadata" "annotations" "coterie/request" "" $old)) (gt $now (int64 $renewAfter)) }}
-  {{- $issuer := buildCustomCert (get $authority "tls.crt") (get $authority "tls.key") }}
+  {{- $issuer := buildCustomCert $own (get $authority "tls.key") }}
   {{- $made := genSignedCert $name (list "127.0.0.1") $hosts $days $issuer }}
-  {{- $data = dict "tls.crt" (b64enc $made.Cert) "tls.key" (b64enc $made.Key) "ca.crt" (get $authority "tls.crt") }}
+  {{- $chain := ternary $made.Cert (print $made.Cert (b64dec $own)) (eq $own $root) }}
+  {{- $data = dict "tls.crt" (b64enc $chain) "tls.key" (b64enc $made.Key) "ca.crt" $root }}
   {{- $renewAfter = add $now (div (mul $days 86400) 2) | toString }}
 {{- end }}
 {{- $annotations := dict "coterie/request" $request "coterie/renew-after" $renewAfter }}

@@ -34,6 +34,11 @@ spec:
         coterie/sample: {{ sha256sum "sample" | quote }}
     spec:
       {{- include "coterie.pod" . | nindent 6 }}
+      {{- /* Drivers of volumes log in with it. An account that this upgrade creates does not exist yet. */}}
+      {{- $account := include "coterie.account" . }}
+      {{- if or (not (include "coterie.canLookUp" .)) (lookup "v1" "ServiceAccount" .Release.Namespace $account) }}
+      serviceAccountName: {{ $account }}
+      {{- end }}
       restartPolicy: Never
       # The first pod's name must resolve, also while that pod does not exist. Nothing connects to this address, which is reserved for
       # documentation. With 127.0.0.1, a certificate for that address would pass without the pods' names.
