@@ -56,7 +56,7 @@ suites() {
     if [[ $tier == long ]]; then
         printf '%s\n' Resume Platforms.{wine,arm,musl,one-address,macos}
         seq -f Soak.seeds.%g "$seed_parts"
-        printf '%s\n' Packages.clone Soak.{day,crashes,lab}
+        printf '%s\n' Packages.{clone,reproducible} Systemd Soak.{day,crashes,lab}
         printf '%s\n' Bench.{allocation,client,messages,connections,rest,stop,failover,test-cluster,idle,conditional,dynamodb}
         printf '%s\n' Bench.{sweep,expiry,count,memory,scale,anti-entropy,index,size,values,carts,feed,overload,disk,day,regions,appends}
         printf '%s\n' Backups.{drill,faults} Bench.{upload,release,light,scattered,start,machines,streams}
@@ -74,7 +74,7 @@ has_tests() {
 }
 
 # The bounds of benchmarks and the default timeouts hold only on a machine that does nothing else, and campaigns use every core themselves.
-runs_alone() { [[ $tier == long && $1 =~ ^(Backups|Bench|Soak|Drivers|Platforms)\. ]]; }
+runs_alone() { [[ $tier == long && $1 =~ ^((Backups|Bench|Soak|Drivers|Platforms)\.|Systemd) ]]; }
 
 mapfile -t wanted < <(suites | while read -r suite; do has_tests "$suite" && say "$suite"; done | grep -F -- "$(printf '%s\n' "$@")")
 for name in "$@"; do

@@ -38,12 +38,24 @@ lacking() {
         Stored) imports cassandra || say python3-cassandra ;;
         Packages*)
             has curl || say curl
+            has jq || say jq
+            has gpg || say gnupg
+            has apt-ftparchive || say apt-utils
             [[ ${COTERIE_TIER:-} != long ]] || lacking Backups.drill
             [[ $EUID -eq 0 ]] || return
             lacking Stored
             has ip || say iproute2
             has systemd-analyze || say systemd
             has podman && has crun && has iptables && has podman-compose || printf '%s\n' "${containers[@]}"
+            ;;
+        Systemd)
+            [[ $EUID -eq 0 ]] || return
+            lacking Stored
+            has ip || say iproute2
+            has gpg || say gnupg
+            has apt-ftparchive || say apt-utils
+            has debootstrap || say debootstrap
+            has systemd-nspawn || say systemd-container
             ;;
         Platforms.macos) has llvm-objdump || say llvm ;;
         Platforms.wine) lacking Platforms; has wine || printf '%s\n' wine wine64 ;;
@@ -103,12 +115,16 @@ if [[ " $* " == *" Lint "* ]] && ! has ruff "$root/artifacts/ruff/bin/ruff" && h
 helm=()
 if [[ " $* " == *" Chart"* ]] && ! has helm "$root/artifacts/helm/bin/helm" && has micromamba; then helm=(kubernetes-helm); fi
 
+syft=()
+if [[ " $* " == *" Packages "* ]] && ! has syft "$root/artifacts/syft/bin/syft" && has micromamba; then syft=(syft); fi
+
 seaweed=()
 if [[ ${COTERIE_TIER:-} == long && " $* " =~ \ (Backups|Bench.upload|Packages\ ) ]]; then
     if ! has weed "$root/artifacts/seaweedfs/bin/weed" && has micromamba; then seaweed=(seaweedfs); fi
 fi
 
 [[ ${#seaweed[@]} -eq 0 ]] || say "fetching SeaweedFS from conda-forge, into artifacts/"
+[[ ${#syft[@]} -eq 0 ]] || say "fetching Syft from conda-forge, into artifacts/"
 [[ ${#helm[@]} -eq 0 ]] || say "fetching Helm from conda-forge, into artifacts/"
 [[ ${#ruff[@]} -eq 0 ]] || say "fetching Ruff from conda-forge, into artifacts/"
 [[ ${#packages[@]} -eq 0 ]] || say "installing on this system, with apt-get as root: ${packages[*]}"
@@ -123,6 +139,8 @@ done
 
 [[ ${#promtool[@]} -eq 0 ]] || quietly fetch_promtool || say "promtool could not be fetched"
 [[ ${#ruff[@]} -eq 0 ]] || quietly micromamba create --yes --prefix "$root/artifacts/ruff" --channel conda-forge ruff || say "Ruff could not be fetched"
+[[ ${#syft[@]} -eq 0 ]] || quietly micromamba create --yes --prefix "$root/artifacts/syft" --channel conda-forge syft ||
+    say "Syft could not be fetched"
 [[ ${#helm[@]} -eq 0 ]] || quietly micromamba create --yes --prefix "$root/artifacts/helm" --channel conda-forge "${helm[@]}" ||
     say "Helm could not be fetched"
 [[ ${#seaweed[@]} -eq 0 ]] || quietly micromamba create --yes --prefix "$root/artifacts/seaweedfs" --channel conda-forge "${seaweed[@]}" ||

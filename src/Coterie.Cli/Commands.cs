@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Invocation;
 using System.CommandLine.Parsing;
+using System.Runtime.InteropServices;
 using Coterie.Cli.Backups;
 using Coterie.Cli.Bench;
 using Coterie.Cli.Certificates;
@@ -73,7 +74,14 @@ internal static class Commands
         var parsed = Create().Parse(arguments);
         if (parsed.Action is not ParseErrorAction refusal)
         {
-            return await parsed.InvokeAsync(configuration);
+            var exitCode = await parsed.InvokeAsync(configuration);
+            if (parsed.Action is { } action && parsed.RootCommandResult.Command.Options.OfType<VersionOption>().Single().Action == action)
+            {
+                // On a line of its own, because scripts read the first.
+                await output.WriteLineAsync($"{RuntimeInformation.FrameworkDescription} ({RuntimeInformation.RuntimeIdentifier})");
+            }
+
+            return exitCode;
         }
 
         // The whole help would push the error off the screen, so it is shown only if a command is missing.

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Builds the packages and uses them as people do: installs, upgrades and removes the one for Debian in a copy of this system that nobody else sees, and uses the archive, the .NET tool, the libraries and the image from empty folders.
 # usage: run.sh [clone]          with clone: follows the README in a fresh clone of this repository instead
+#        run.sh reproducible     builds the release twice, and compares the bytes
 set -uo pipefail
 root="$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/../.." && pwd)"
 source "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/checks.sh"
@@ -23,6 +24,7 @@ apart() {
     rmdir "$folder"
 }
 
+[[ "${1:-}" != reproducible ]] || exec "$root/tests/Packages/reproducible.sh"
 if [[ "${1:-}" == clone ]]; then
     if can_hide; then apart clone.sh; else skip "the README in a fresh clone" "$no_namespaces"; fi
     finish
@@ -43,8 +45,12 @@ if [[ "${1:-}" != --inside ]]; then
     rm -rf "$root/artifacts/packages"
     options=()
     [[ ${COTERIE_TIER:-} != long ]] || options=(--release)
-    check "the packages are built" "$root/package" "${options[@]}" linux-x64 image tool libraries
+    source "$root/tests/Packages/signing.sh"
+    make_key
+    check "the packages are built" "$root/package" "${options[@]}" "--key=$signing_key" linux-x64 image tool libraries
+    discard_key
     [[ $failed -eq 0 ]] || finish
+    "$root/tests/Packages/provenance.sh" || failed=1
     "$root/tests/Packages/notices.sh" || failed=1
     folder="$(mktemp -d)"
     tar -xzf "$root"/artifacts/packages/coterie-*-linux-x64.tar.gz -C "$folder"
