@@ -17,9 +17,7 @@ public sealed class KnownBackups(BackupOptions options, TimeProvider time)
     // The highest sequence number of a manifest that was listed. Null before the first listing.
     private long? _listed;
     private BackupManifest? _complete;
-
-    // Without Backup:To, the address of the last complete backup.
-    private string? _completeAt;
+    private string? _completeAt = options.To;
     private volatile BackupManifest? _scheduled;
     private volatile string? _problem;
     private volatile VerifiedPass? _verified;
@@ -65,7 +63,7 @@ public sealed class KnownBackups(BackupOptions options, TimeProvider time)
         }
     }
 
-    /// <summary>Lists a store's backups, newest first. If the latest known backups are in that store, also updates them.</summary>
+    /// <summary>Lists a store's backups, newest first. If the store is <c>Backup:To</c>, also updates the latest known backups.</summary>
     /// <exception cref="BackupException">A copy of this node, made from its disk, has written a part while this node ran.</exception>
     internal async Task<IReadOnlyList<BackupManifest>> ListAsync(
         BackupCatalog catalog, string cluster, string node, CancellationToken cancellationToken)
@@ -80,12 +78,33 @@ public sealed class KnownBackups(BackupOptions options, TimeProvider time)
             throw new BackupException(await catalog.ConflictAsync(cancellationToken) ?? $"{copy.Name} is a copy's backup");
         }
 
+        return backups;
+    }
+
+    /// <summary>Looks for the last complete backup in its store. If it has been deleted, the latest that is left takes its place.</summary>
+    /// <param name="open">Returns the catalog at an address.</param>
+    internal async Task CheckLastAsync(Func<string, BackupCatalog> open, CancellationToken cancellationToken)
+    {
+        (BackupManifest? Backup, string? Address) last;
         using (_lock.Enter())
         {
-            _complete = _completeAt == catalog.Store.Address ? ended.Find(static backup => backup.Complete) : _complete;
+            last = (_complete, _completeAt);
         }
 
-        return backups;
+        if (last is not ({ } backup, { } address)
+            || (open(address) is var catalog && await catalog.FindAsync(backup.Folder, cancellationToken) is { Complete: true }))
+        {
+            return;
+        }
+
+        var left = await catalog.ListAsync(cancellationToken);
+        using (_lock.Enter())
+        {
+            if (ReferenceEquals(_complete, backup))
+            {
+                _complete = left.FirstOrDefault(one => one.Cluster == backup.Cluster && one.Complete);
+            }
+        }
     }
 
     internal void Committed(string address, BackupManifest backup)
@@ -94,8 +113,7 @@ public sealed class KnownBackups(BackupOptions options, TimeProvider time)
         {
             using (_lock.Enter())
             {
-                _complete = backup.Complete ? backup : _complete;
-                _completeAt = backup.Complete && options.To is null ? address : _completeAt;
+                (_complete, _completeAt) = backup.Complete ? (backup, address) : (_complete, _completeAt);
                 _scheduled = backup.Kind == BackupKind.Scheduled ? backup : _scheduled;
                 _problem = backup.Complete ? null : $"{backup.Name} is incomplete, because parts are missing or lack data";
             }

@@ -104,7 +104,7 @@ internal sealed partial class ClusterBackups(
         ServeAsync(() => _subjects.OfAsync(backup, Catalog, cancellationToken));
 
     public Task<bool> TryDeleteAsync(string id, CancellationToken cancellationToken) =>
-        ServeAsync(() => service.TryDeleteAsync(Catalog, id, cancellationToken));
+        ServeAsync(() => node.Pins.TryDeleteAsync(Catalog, id, cancellationToken));
 
     public Task<RestoreTarget> PlanRestoreAsync(
         TableBackup backup, string name, CancellationToken cancellationToken) => ServeAsync(async () =>

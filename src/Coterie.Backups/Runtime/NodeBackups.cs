@@ -16,12 +16,14 @@ public sealed class NodeBackups : IAsyncDisposable
 {
     private readonly PartJobs _parts;
     private readonly RestoreWorker _worker;
+    private readonly LastBackupCheck _lastBackup;
 
     internal NodeBackups(BackupContext context)
     {
         Context = context;
         _parts = new PartJobs(context);
         _worker = new RestoreWorker(context);
+        _lastBackup = new LastBackupCheck(context);
         Service = new BackupService(context);
         if (context.Options.To is { } address)
         {
@@ -48,9 +50,13 @@ public sealed class NodeBackups : IAsyncDisposable
     /// <summary>The loops for scheduled backups and verification. The node starts them once it is serving.</summary>
     internal IReadOnlyList<BackgroundLoop> Loops { get; } = [];
 
+    /// <inheritdoc cref="LastBackupCheck"/>
+    public Task CheckLastAsync() => _lastBackup.RunAsync();
+
     /// <summary>Aborts any running backup, and this node's share of any restore.</summary>
     public async ValueTask DisposeAsync()
     {
+        _lastBackup.Dispose();
         foreach (var loop in Loops)
         {
             await loop.DisposeAsync();

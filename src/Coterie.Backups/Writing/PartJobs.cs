@@ -207,7 +207,7 @@ internal sealed class PartJobs(BackupContext node) : IAsyncDisposable
         if (step.Manifest is { } manifest)
         {
             await catalog.CommitAsync(manifest with { Name = step.Name }, _stopping.Token);
-            node.Known.Committed(catalog.Store.Address, manifest);
+            node.Known.Committed(step.To, manifest);
         }
 
         return NodeQuestionReply.Json(new RunBegun(own), BackupJson.Default.RunBegun);

@@ -141,7 +141,7 @@ internal sealed class BackupRoutes(CoterieNode node, RunList runs)
         return Task.FromResult(runs.Begin(() => RunList.Json(run.Progress, PartJson.Default.VerifyProgress), run.RunAsync));
     }
 
-    private async Task<AdminAnswer> DeleteAsync(
+    private static async Task<AdminAnswer> DeleteAsync(
         BackupContext context, BackupCatalog catalog, string? name, CancellationToken cancellationToken)
     {
         if (name is null || await catalog.FindAsync(name, cancellationToken) is not { } backup)
@@ -154,7 +154,7 @@ internal sealed class BackupRoutes(CoterieNode node, RunList runs)
             return AdminAnswer.Text(409, $"{name} is a backup of another cluster");
         }
 
-        return await node.Backups!.Service.TryDeleteAsync(catalog, name, cancellationToken)
+        return await context.Pins.TryDeleteAsync(catalog, name, cancellationToken)
             ? RunList.Json(new BackupList(catalog.Store.Address, [backup]), PartJson.Default.BackupList)
             : AdminAnswer.Text(409, $"{name} is being restored or verified: try again afterwards");
     }

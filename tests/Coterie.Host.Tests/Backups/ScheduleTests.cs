@@ -1,7 +1,6 @@
 using System.Net.Http.Headers;
 using System.Text.Json;
 using Coterie.Host.Admin;
-using Coterie.Host.Backups;
 using Coterie.Processes.Fixtures;
 using Coterie.Testing;
 
@@ -53,15 +52,18 @@ public sealed class ScheduleTests : IDisposable
         await BackUpAsync("older");
         await BackUpAsync("newer");
 
-        await PostAsync(BackupRoutes.DeletePath, new { address = Backups.FullName, name = "newer" });
+        Directory.Delete(Path.Combine(Backups.FullName, "newer"), recursive: true);
 
-        Assert.Equal(["older", "older"], await LastOfEachAsync());
+        await UntilLastIsAsync("older");
 
         async Task BackUpAsync(string name)
         {
             await Until.TrueAsync("the backup has begun", () => PostAsync("/backup", new { to = Backups.FullName, name }));
-            await Until.TrueAsync("both nodes know it", async () => (await LastOfEachAsync()).All(last => last == name));
+            await UntilLastIsAsync(name);
         }
+
+        Task UntilLastIsAsync(string name) =>
+            Until.TrueAsync($"both nodes name {name}", async () => (await LastOfEachAsync()).All(last => last == name));
 
         async Task<bool> PostAsync(string path, object body)
         {

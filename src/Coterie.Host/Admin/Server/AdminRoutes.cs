@@ -38,7 +38,11 @@ internal static class AdminRoutes
         {
             ["/healthz"] = (_, _) => new(Healthy(node)),
             ["/readyz"] = (query, gone) => MachineReadiness.AnswerAsync(Ready(node, options, query), options, query, gone),
-            ["/metrics"] = (_, _) => new(meter.Export()),
+            ["/metrics"] = async (_, _) =>
+            {
+                await CheckLastBackupAsync(node);
+                return meter.Export();
+            },
             ["/api/status"] = async (_, gone) => Json(
                 JsonSerializer.Serialize(
                     await StatusAsync(node, engine, time, started, gone) with
@@ -102,6 +106,7 @@ internal static class AdminRoutes
 
     private static async Task<StatusReport> StatusAsync(CoterieNode node, IStorageEngine engine, TimeProvider time, long started, CancellationToken gone)
     {
+        await CheckLastBackupAsync(node);
         var status = node.Status;
         var report = ClusterReports.Status(
             node.Metadata, LivenessOf(node), node.Id, Environment.ProcessId, status.TakesRequests, time.GetElapsedTime(started),
@@ -132,6 +137,8 @@ internal static class AdminRoutes
             ClockOffsetSeconds = Math.Round(node.Time.WallClockError.TotalSeconds, 3),
         };
     }
+
+    private static Task CheckLastBackupAsync(CoterieNode node) => node.Backups?.CheckLastAsync() ?? Task.CompletedTask;
 
     /// <summary>Asks this node, by a message to itself, for its range movement progress. Null if no ranges are moving or the node is still starting.</summary>
     private static async Task<RingProgress?> ProgressAsync(CoterieNode node, CancellationToken gone)
