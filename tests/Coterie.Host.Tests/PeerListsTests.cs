@@ -26,6 +26,21 @@ public sealed class PeerListsTests
         Assert.True(options.HasOthers);
     }
 
+    [Theory]
+    [InlineData("--Peer:Address=127.0.0.1:7000", "db1:7000", true)]
+    [InlineData("--Peer:Address=db1:7000", "db1:7000", true)]
+    [InlineData("--Peer:Address=127.0.0.1:7000", "127.0.0.2:7000", false)]
+    public void Without_a_name_server_a_start_waits_if_a_name_may_be_this_node(string peer, string initial, bool waits)
+    {
+        List<string> problems = [];
+        string[] others = ["--ClusterName=c", "--DataDirectory=/data", "--Cql:Address=127.0.0.1:9042", "--Admin:Address=127.0.0.1:9180"];
+
+        HostOptionsReader.Read(
+            null, new Dictionary<string, string>(), [.. others, peer, $"--InitialNodes={initial}"], problems, out var targets, _ => []);
+
+        Assert.Equal(waits, targets.Unresolved.Contains(Assert.Single(problems)));
+    }
+
     [Fact]
     public void A_node_that_the_initial_nodes_would_not_ask_is_refused()
     {

@@ -43,8 +43,14 @@ internal sealed record PeerLists(MemberName? Name, bool Joins, ImmutableArray<Ad
         if (!initial.IsEmpty && !join.Contains(self))
         {
             // The initial nodes would not ask this node before they form a cluster, though it might be the last one with data.
-            settings.Report(InitialKey, $"does not name this node ({self}), and neither does Join; "
+            var isUnsure = initial.Concat(join).Any(node => node.Resolve(lookUp) is null);
+            settings.Report(InitialKey, $"does not name this node ({self}), and neither does Join"
+                + (isUnsure ? ", unless by a name that does not resolve; " : "; ")
                 + "to join an existing cluster, add this node to Join on all nodes, or give only --join with the address of a member");
+            if (isUnsure)
+            {
+                settings.BlameLastOnLookUp();
+            }
         }
 
         return new PeerLists(name, Joins: true, [.. initial.Union(join).Except([self])], []);

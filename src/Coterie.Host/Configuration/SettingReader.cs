@@ -20,7 +20,7 @@ internal sealed class SettingReader(IReadOnlyDictionary<string, Setting> setting
     /// <summary>Warnings about settings that a working node may have to keep.</summary>
     public List<string> Remarks { get; } = [];
 
-    /// <summary>Those problems that are about a name without an address.</summary>
+    /// <summary>Those problems that may end once a name resolves.</summary>
     public List<string> Unresolved { get; } = [];
 
     public string? RequiredText(string key)
@@ -204,6 +204,9 @@ internal sealed class SettingReader(IReadOnlyDictionary<string, Setting> setting
 
     public void Report(string key, string problem) => problems.Add(Line(key, problem));
 
+    /// <summary>Adds the last problem to <see cref="Unresolved"/>.</summary>
+    public void BlameLastOnLookUp() => Unresolved.Add(problems[^1]);
+
     /// <summary>Reports a problem without quoting the value, which may contain a secret.</summary>
     public void ReportUnquoted(string key, string problem) => problems.Add($"{settings[key].Source}: {key} {problem}");
 
@@ -271,7 +274,7 @@ internal sealed class SettingReader(IReadOnlyDictionary<string, Setting> setting
         if (address is null)
         {
             Report(key, setting, "does not resolve: no address is known for that name");
-            Unresolved.Add(problems[^1]);
+            BlameLastOnLookUp();
         }
 
         return address;
