@@ -59,7 +59,7 @@ groups:
           summary: "More than 1 % of the requests to {{ $labels.instance }} fail, because replicas are down or slow"
           description: "coterie status says why."
           runbook: docs/guide/troubleshooting.md#requests-fail
-      # Reads of DynamoDB's API that time out count here too. A role that is over its limits has an alert of its own.
+      # A role that is over its limits has an alert of its own.
       - alert: CoterieOverloaded
         expr: >-
           sum without (reason) (rate(coterie_cql_failures_total{reason="Overloaded"}[5m]))

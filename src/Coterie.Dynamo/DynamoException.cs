@@ -106,7 +106,8 @@ public sealed class DynamoException(string type, string message, int status = 40
     public static DynamoException Unavailable(string message) => new("ServiceUnavailable", message, 503);
 
     /// <summary>This error for a request that only reads. Its timeout has had no effect and is due to load, so it is throttling.</summary>
-    public DynamoException OfRead() => IsTimeout ? Throttled("Too few replicas answered in time") : this;
+    public DynamoException OfRead() =>
+        IsTimeout ? new(ThrottlingType, "Too few replicas answered in time") { IsTimeout = true } : this;
 
     /// <summary>Replaces the refusal of a later step of a write, since the earlier steps have taken effect.</summary>
     public DynamoException AsPossiblyApplied() => Internal($"{Message}. The write may still be applied");

@@ -18,6 +18,9 @@ public readonly record struct DynamoAnswer(int Status, ReadOnlyMemory<byte> Body
     /// <summary>True if the request was refused for lack of capacity.</summary>
     public bool IsThrottled { get; private init; }
 
+    /// <summary>Whether too few replicas answered in time. A read is then throttled, so that SDKs retry it.</summary>
+    public bool IsTimeout { get; private init; }
+
     /// <summary>Builds a success response. As in DynamoDB, a table operation with an empty result sends no body.</summary>
     public static DynamoAnswer Of(JsonObject answer) => answer.Count == 0 ? new DynamoAnswer(Ok, default) : Of(writer =>
     {
@@ -59,6 +62,7 @@ public readonly record struct DynamoAnswer(int Status, ReadOnlyMemory<byte> Body
         IsError = (error.Reasons ?? [error])
             .Any(static reason => reason is { Type: not (DynamoException.ConditionFailedType or DynamoException.DuplicateType) }),
         IsThrottled = error.Type == DynamoException.ThrottlingType,
+        IsTimeout = error.IsTimeout,
     };
 
     /// <param name="writeMembers">Writes the members of the top-level JSON object.</param>

@@ -53,7 +53,7 @@ internal sealed class DynamoRequests(CoterieNode node, SignatureGate? gate, Dyna
 
         if (answer.IsThrottled || answer.Status >= StatusCodes.Status500InternalServerError)
         {
-            var reason = answer.IsThrottled ? FailureReason.Overloaded
+            var reason = answer is { IsThrottled: true, IsTimeout: false } ? FailureReason.Overloaded
                 : answer.Status == StatusCodes.Status503ServiceUnavailable ? FailureReason.Unavailable
                 : FailureReason.Failed;
             node.Counters.Server.Failures(reason).Increment();
