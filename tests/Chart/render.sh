@@ -91,6 +91,27 @@ check "a pod is not ready at its predecessor's address" prints 'readyz.*address=
 check "values of an earlier chart give the hooks small resources" prints 'cpu:250m' compact shrink-hook --set hooks=null
 check "the nodes' names have an address of each family" prints PreferDualStack only services
 check "OpenShift can choose the user of every pod" omits 'runAsUser|runAsGroup|fsGroup:' render "${own_secrets[@]}" --set openShift=true
-check "the check runs under the nodes' account" prints 'serviceAccountName: db-coterie' only check-hook
+check "a check with a CSI volume runs under the nodes' account" prints 'serviceAccountName: db-coterie' \
+    only check-hook --set 'extraVolumes[0].name=vault,extraVolumes[0].csi.driver=secrets'
+check "any other does not wait for an account that a first sync creates" omits serviceAccountName only check-hook
+
+# Prints whether the chart finds a root among these certificates.
+has_root() {
+    mkdir -p probe/templates && cp "${root:?}/$chart/templates/_secrets.tpl" probe/templates/ && cat "$@" >chain.pem &&
+        say $'apiVersion: v2\nname: probe\nversion: 1.0.0' >probe/Chart.yaml &&
+        say 'found: {{ include "coterie.hasRoot" .Values.pem | default "false" }}' >probe/templates/probe.yaml &&
+        helm template probe --set-file pem=chain.pem | sed -n 's/^found: //p'
+}
+
+# The arguments are the kind of key, for openssl.
+tells_roots_from_intermediates() (
+    folder="$(mktemp -d)" && trap 'rm -r "$folder"' EXIT && cd "$folder" || exit
+    issue() { openssl req -x509 -nodes -days 9999 -newkey "${@:2}" -keyout "$1.key" -out "$1.pem" -subj "/O=Shop/CN=$1" 2>/dev/null; }
+    issue root "$@" && issue team "$@" -CA root.pem -CAkey root.key &&
+        same 'true false true' "$(has_root root.pem) $(has_root team.pem) $(has_root team.pem root.pem)"
+)
+
+check "a root is told from an intermediate authority, with RSA" tells_roots_from_intermediates rsa:2048
+check "and with elliptic curves" tells_roots_from_intermediates ec -pkeyopt ec_paramgen_curve:P-256
 check "values that clear the user still work" omits 'runAsUser|runAsGroup|fsGroup:' \
     render "${own_secrets[@]}" --set podSecurityContext.runAsUser=null,podSecurityContext.runAsGroup=null,podSecurityContext.fsGroup=null

@@ -46,3 +46,18 @@ hasSample marks those that an upgrade may generate only after its hooks, so the 
   hasSample: {{ not .Values.prometheus.existingSecret }}
 {{- end }}
 {{- end -}}
+
+{{/*
+"true" if a text in PEM has a root: a certificate whose issuer is its subject. Helm cannot parse certificates, so this looks at their bytes.
+The issuer comes before the two times of validity. The subject follows them, up to the public key.
+*/}}
+{{- define "coterie.hasRoot" -}}
+{{- $found := "" -}}
+{{- range regexFindAll "-----BEGIN CERTIFICATE-----[^-]+" . -1 -}}
+  {{- $bytes := trimPrefix "-----BEGIN CERTIFICATE-----" . | nospace | b64dec | printf "%x" -}}
+  {{- $parts := regexSplit "30(1e|20|22)(1[78]0[df](3[0-9]){12,14}5a){2}" $bytes 2 -}}
+  {{- $subject := regexReplaceAll "30(81..|82....|..)30..06.*" (last $parts) "" -}}
+  {{- if contains $subject (first $parts) }}{{ $found = "true" }}{{ end -}}
+{{- end -}}
+{{ $found }}
+{{- end -}}

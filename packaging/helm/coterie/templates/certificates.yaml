@@ -28,6 +28,9 @@
 {{- /* Nodes trust a chain only up to a root. cert-manager keeps the root of an intermediate authority in ca.crt. */}}
 {{- $own := get $authority "tls.crt" }}
 {{- $root := get $authority "ca.crt" | default $own }}
+{{- if not (include "coterie.hasRoot" (b64dec $root)) }}
+  {{- fail (printf "tls.authoritySecret: %s is an intermediate authority. Add its root to that secret as ca.crt" $authorityName) }}
+{{- end }}
 {{- $request := concat (list $hosts $days .Values.tls.generation) (list $own $root | uniq) | toJson | sha256sum }}
 
 {{- $old := lookup "v1" "Secret" $namespace (include "coterie.tlsSecret" .) }}

@@ -34,9 +34,10 @@ spec:
         coterie/sample: {{ sha256sum "sample" | quote }}
     spec:
       {{- include "coterie.pod" . | nindent 6 }}
-      {{- /* Drivers of volumes log in with it. An account that this upgrade creates does not exist yet. */}}
+      {{- /* CSI drivers log in with it. The chart's own account is created only after the hooks, which Argo CD also runs at first. */}}
       {{- $account := include "coterie.account" . }}
-      {{- if or (not (include "coterie.canLookUp" .)) (lookup "v1" "ServiceAccount" .Release.Namespace $account) }}
+      {{- $needsAccount := and (not (include "coterie.canLookUp" .)) (toJson .Values.extraVolumes | contains "\"csi\":") }}
+      {{- if or .Values.serviceAccount.existingName $needsAccount (lookup "v1" "ServiceAccount" .Release.Namespace $account) }}
       serviceAccountName: {{ $account }}
       {{- end }}
       restartPolicy: Never
