@@ -7,6 +7,7 @@ bill_of_materials() {
     rm -f "$file"
     if ! syft="$(command -v syft || command -v "${root:?}/artifacts/syft/bin/syft")" || ! command -v jq >/dev/null; then
         say "no bill of materials: it needs syft and jq"
+        if ${is_release:?} && [[ -n ${key:-} ]]; then exit 69; fi
         return
     fi
 
@@ -14,9 +15,16 @@ bill_of_materials() {
         --override-default-catalogers dotnet-deps-binary-cataloger,dpkg-db-cataloger --select-catalogers -file \
         --output "cyclonedx-json=${work:?}/scanned.json"
 
-    # Syft cannot see what is linked into RocksDB's library. Its random serial number and its time would differ between builds.
+    # Syft cannot see what is linked into RocksDB's library. It takes Coterie's own assemblies for packages, and names the runtime in a
+    # way that no list of vulnerabilities does. Its random serial number and its time would differ between builds.
     jq --slurpfile native "$root/packaging/native-components.json" --argjson time "$SOURCE_DATE_EPOCH" '
         del(.serialNumber) | .metadata.timestamp = ($time | todate) | .metadata.component["bom-ref"] = "coterie"
+        | def is_own: test("^(pkg:nuget/)?Coterie\\..*\\.Reference");
+        del(.components[] | select(.name | is_own)) | del(.dependencies[] | select(.ref | is_own))
+        | del(.dependencies[].dependsOn[]? | select(is_own))
+        | (.components[] | select(.name | startswith("runtimepack."))) |= (
+            .name |= ltrimstr("runtimepack.") | .purl = "pkg:nuget/\(.name)@\(.version)"
+            | .cpe = "cpe:2.3:a:microsoft:\(if .name | test("AspNet") then "asp.net_core" else ".net" end):\(.version):*:*:*:*:*:*:*")
         | .components += ($native[0] | map({type: "library", "bom-ref": "native:\(.name)"} + .))' "$work/scanned.json" >"$file"
     say "$file"
 }

@@ -28,18 +28,18 @@ public sealed class TableMetricsTests : IDisposable
             SELECT * FROM k.t; SELECT * FROM system.local;
             """, Cancel);
 
-        await Until.TrueAsync("the size is known", async () => (await SeriesAsync(cluster, "bytes")).Any(IsOfTable));
+        await Until.TrueAsync("the size is known", async () => (await SeriesAsync(cluster, "bytes")).Where(IsOfTable).Any(IsAboveZero));
         Assert.Equal(
             ["""{keyspace="k",kind="read",table="t"} 1""", """{keyspace="k",kind="write",table="t"} 2"""],
-            (await SeriesAsync(cluster, "requests_total")).Where(static series => !series.EndsWith(" 0", StringComparison.Ordinal)));
-        Assert.DoesNotContain(
-            await SeriesAsync(cluster, "request_seconds_total"),
-            static one => IsOfTable(one) && one.EndsWith(" 0", StringComparison.Ordinal));
+            (await SeriesAsync(cluster, "requests_total")).Where(IsAboveZero));
+        Assert.Equal(2, (await SeriesAsync(cluster, "request_seconds_total")).Where(IsOfTable).Count(IsAboveZero));
 
         await cluster.ExecuteAsync("DROP TABLE k.t", Cancel);
         await Until.TrueAsync("the series are gone", async () => !(await SeriesAsync(cluster, @"\w+")).Any(IsOfTable));
 
         static bool IsOfTable(string series) => series.Contains("table=\"t\"", StringComparison.Ordinal);
+
+        static bool IsAboveZero(string series) => !series.EndsWith(" 0", StringComparison.Ordinal);
     }
 
     [Fact]

@@ -133,6 +133,7 @@ public sealed class IngestionTests : IAsyncDisposable
 
             // The first file overlaps nothing, and goes to the last level.
             Assert.Equal(RocksIngestion.Level0FilesMax + 1, engine.Ingestion.Files);
+            Assert.True(engine.CompactionDebtBytes() > 0);
         }
         finally
         {

@@ -50,7 +50,7 @@ check "RocksDB's native parts are those of the notices" has_native_parts_of_noti
 check "they have the versions that the library reports" has_native_versions
 if command -v syft "$root/artifacts/syft/bin/syft" >/dev/null; then
     for part in {Microsoft.NETCore,Microsoft.AspNetCore}".App.Runtime.linux-x64 $runtime" 'AWSSDK.S3 ' 'zlib '; do
-        check "the bill of materials has ${part%% *}" prints "$part" components coterie-*-linux-x64.cdx.json
+        check "the bill of materials has ${part%% *}" prints "^$part" components coterie-*-linux-x64.cdx.json
     done
     if compgen -G 'coterie-*-image.tar' >/dev/null; then
         check "the image's has its system libraries" prints '^libssl' components coterie-*-image.cdx.json

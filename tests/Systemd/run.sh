@@ -84,9 +84,24 @@ upgrade() {
 }
 
 versions() { on 1 'coterie status --json' | grep -o "\"version\": *\"$version\"" | wc -l; }
-is_ready() { on "$1" 'coterie status --ready'; }
+is_ready() { on "$1" 'coterie status --ready --machine'; }
+has_restarted() { prints '^[1-9]' on "$1" 'systemctl show --property NRestarts --value coterie'; }
 waits() { prints 'waiting for the network' on "$1" 'systemctl show --property StatusText coterie'; }
 share_backups() { on "$1" "$(block backups/directories 1)"; }
+
+add_second_node() {
+    on "$1" "sed -i '1a \"Nodes\": 2,' /etc/coterie/coterie.json; systemctl restart coterie" && within 180 is_ready "$1"
+}
+
+shorten_start() {
+    mkdir "host$1/etc/systemd/system/coterie.service.d" &&
+        say $'[Service]\nTimeoutStartSec=5s' >"host$1/etc/systemd/system/coterie.service.d/short.conf"
+}
+
+install_new() {
+    boot "$1" && upgrade "$1" && on "$1" 'systemctl enable --now coterie' && within 120 is_ready "$1" &&
+        on "$1" "coterie cql -e \"CREATE KEYSPACE k WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 1}\""
+}
 
 # A scheduled backup may be running, and then a manual one is refused.
 back_up() { within 120 coterie backup "${login[@]}" && coterie backup --verify "${login[@]}"; }
@@ -115,14 +130,24 @@ check "a backup by different users names the remedy" within 120 refuses 'through
 check "the hosts share their backups through a group" all share_backups
 check "a backup is complete, and one host can read all of it" back_up
 
+check "a host runs two nodes" add_second_node 3
+check "a start times out after five seconds" all shorten_start
+
 check "all hosts lose their power" cut_power 1 2 3
 check "they boot without a network" all boot
 check "the nodes wait for it" within 120 all waits
+check "systemd starts them again after that timeout" within 120 all has_restarted
 check "the journal has that as a warning" prints 'waiting for the network' on 1 'journalctl --unit coterie --priority warning'
+check "the usual timeout applies again" all on 'rm -r /etc/systemd/system/coterie.service.d; systemctl daemon-reload'
 check "the network returns" all connect
 check "the cluster serves again by itself" writes_go_on
 kill "$writer"
 check "every node is ready" within 120 all is_ready
 check "no acknowledged write is lost" /usr/bin/python3 "$orders" check <writes
+
+check "a fourth host runs the new package as it comes" install_new 4
+check "its single node is upgraded with a warning" prints 'requests may fail' on 4 'apt-get install --yes --reinstall coterie 2>&1'
+check "purging stops it, and keeps its data" \
+    on 4 'apt-get purge --yes coterie; cd /var/lib/coterie; test -d store -a ! -e coterie.pid'
 [[ $failed -eq 0 ]] || all on 'journalctl --unit coterie --lines 40'
 finish
