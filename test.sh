@@ -49,7 +49,7 @@ simulator_parts=(Members Items Feeds Registers Leaders Paxos Carts Counters Batc
 suites() {
     local project
     if [[ $tier == long ]]; then printf 'Coterie.Simulator.Tests.%s\n' others "${simulator_parts[@]}"; else say Coterie.Simulator.Tests; fi
-    for project in Drivers.faults Coterie.Processes Packages Coterie.Browser Drivers.{python,dynamodb,node,go} Stored \
+    for project in Drivers.faults Coterie.Processes Packages Coterie.Browser Drivers.{python,dynamodb,node,go} Guides Stored \
         tests/*/*.csproj Lint Chart; do
         grep -qs CoterieTestLibrary "$project" || basename "$project" .csproj
     done | awk '$0 != "Coterie.Simulator.Tests" && !seen[$0]++'
@@ -106,7 +106,7 @@ build_wanted() (
 
 # Tests start the command that users get, compiled ahead of time.
 publish_command() {
-    [[ "${wanted[*]}" =~ Processes|Browser|Drivers|Stored|Packages|Soak|Bench|Backups ]] || return 0
+    [[ "${wanted[*]}" =~ Processes|Browser|Drivers|Guides|Stored|Packages|Soak|Bench|Backups ]] || return 0
     export COTERIE_COMMAND="$root/artifacts/coterie/coterie"
     ./coterie --version >/dev/null
 }

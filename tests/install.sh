@@ -35,6 +35,7 @@ lacking() {
             imports pytest || say python3-pytest
             imports boto3 || say python3-boto3
             ;;
+        Guides) imports pytest || say python3-pytest ;;
         Stored) imports cassandra || say python3-cassandra ;;
         Packages*)
             has curl || say curl

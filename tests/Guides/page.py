@@ -1,0 +1,40 @@
+"""Takes the commands and the CQL out of a page of the manual."""
+
+import pathlib
+import re
+
+DOCS = pathlib.Path(__file__).resolve().parents[2] / "docs"
+
+# A line of an indented or a fenced block that a reader is meant to type. Other lines there are output or configuration.
+TYPED = re.compile(r"(\$ |cqlsh> |(\./)?coterie [a-z]|mv |(ALTER|CREATE|DROP|TRUNCATE|INSERT|UPDATE|DELETE|SELECT|GRANT) )")
+
+
+class Page:
+    def __init__(self, path: pathlib.Path):
+        self.path = path
+        self._text = path.read_text()
+        self.untaken = list(self._steps())
+
+    def step(self, part: str) -> str:
+        """The first step not yet taken that contains this text. Steps in blocks come before commands within sentences."""
+        for step in self.untaken:
+            if part in step:
+                self.untaken.remove(step)
+                return step
+        mentioned = [code for code in re.findall(r"`([^`\n]+)`", self._text) if part in code]
+        assert mentioned, f"{self.path} has no further step with: {part}"
+        return min(mentioned, key=len)
+
+    def says(self, sentence: str) -> None:
+        """Ties a check to the statement that it is for, so that a page cannot come to promise something else unnoticed."""
+        assert sentence in self._text, f"{self.path} no longer says: {sentence}"
+
+    def _steps(self):
+        language = None
+        for line in self._text.splitlines():
+            if line.lstrip().startswith("```"):
+                language = line.strip("` ") if language is None else None
+                continue
+            is_code = line.startswith("    ") if language is None else language in ("", "bash", "console", "sql")
+            if is_code and TYPED.match(line.strip()):
+                yield re.sub(r"^(\$ |cqlsh> )", "", line.strip()).removeprefix("./")

@@ -1,0 +1,49 @@
+"""The data that the manual's examples assume, and what the tests ask about it."""
+
+from machines import Machine, until
+
+ORDERS = set(range(40))
+
+
+def create(machine: Machine, copies: str = "'dc1': 3", keyspace: str = "shop", table: str = "orders", leader: bool = False) -> None:
+    options = " AND consistency = 'global'" if leader else ""
+    machine.type(
+        f"CREATE KEYSPACE IF NOT EXISTS {keyspace} WITH replication = {{'class': 'NetworkTopologyStrategy', {copies}}}{options}; "
+        f"CREATE TABLE {keyspace}.{table} (id int PRIMARY KEY)")
+    insert(machine, ORDERS, f"{keyspace}.{table}", "QUORUM" if leader else "ALL")
+
+
+def insert(machine: Machine, ids: set[int], table: str = "shop.orders", level: str = "ALL") -> None:
+    machine.rows("; ".join(f"INSERT INTO {table} (id) VALUES ({one})" for one in ids), level)
+
+
+def ids(machine: Machine, table: str = "shop.orders", level: str = "ALL") -> set[int]:
+    return {row["id"] for row in machine.rows(f"SELECT id FROM {table}", level)}
+
+
+def settle(machine: Machine, members: int) -> None:
+    """Waits until the cluster has so many members, all of them are ready, and no ranges move."""
+
+    def is_settled() -> bool:
+        reports = [node["report"] for node in machine.status()["nodes"]]
+        return len(reports) == members and all(
+            report and report["ready"] and not report["moving"] and not report["incomplete"] and all(peer["up"] for peer in report["nodes"])
+            for report in reports)
+
+    until(f"the cluster rests with {members} members", is_settled)
+
+
+def lose(survivors: list[Machine], *dead: Machine) -> None:
+    """Kills machines, and waits until the survivors see them as down."""
+    for machine in dead:
+        machine.kill()
+    addresses = {machine.address for machine in dead}
+    for survivor in survivors:
+        until("the dead nodes are seen as down", lambda survivor=survivor: not any(
+            member["up"] for member in survivor.members() if member["cqlAddress"].split(":")[0] in addresses))
+
+
+def ids_of_sole_survivor(survivor: Machine, others: list[Machine]) -> set[int]:
+    """The rows that one node stores itself. The other machines are killed for that."""
+    lose([survivor], *others)
+    return ids(survivor, level="ONE")

@@ -1,0 +1,119 @@
+"""The procedures that save tables, bring them back or copy them."""
+
+import datetime
+
+import pytest
+import shop
+from shop import ORDERS
+
+BUCKET = {"To": "s3://my-backups/shop-1", "Every": "0s"}
+
+
+def with_orders(site, nodes=1):
+    machines = site.cluster(nodes, Backup=BUCKET)
+    shop.create(machines[0], f"'dc1': {nodes}")
+    return machines
+
+
+@pytest.mark.follows("operate/undrop.md")
+def test_recovering_dropped_tables(site, page):
+    [one] = with_orders(site)
+    shop.create(one, "'dc1': 1", "bank", "accounts")
+    one.type("TRUNCATE shop.orders; DROP KEYSPACE bank")
+
+    kept = one.type(page.step("coterie undrop"))
+    assert "shop.orders@" in kept and "bank@" in kept
+    one.type(page.step("--as"))
+    one.type(page.step("undrop bank"))
+
+    page.says("bring back a table with all its rows")
+    assert (shop.ids(one, "shop.orders_before"), shop.ids(one, "bank.accounts"), shop.ids(one)) == (ORDERS, ORDERS, set())
+
+
+@pytest.mark.long
+@pytest.mark.follows("backups.md")
+def test_restoring_beside_the_live_table(site, page):
+    one, two, three = with_orders(site, 3)
+    page.says("backups stay complete while any one node is dead or sick")
+    shop.lose([one, two], three)
+    assert "is complete" in one.type("coterie backup --name nightly")
+
+    assert "nightly" in one.type(page.step("--list"))
+    assert "shop.orders_then: 40 rows" in one.type(page.step("coterie restore"))
+    assert shop.ids(one, "shop.orders_then", "QUORUM") == ORDERS
+
+
+@pytest.mark.long
+@pytest.mark.follows("backups/restore.md")
+def test_restoring_tables(site, page):
+    [one] = with_orders(site)
+    one.type("coterie backup --name first")
+    between = datetime.datetime.now(datetime.UTC).isoformat()
+    shop.insert(one, {100})
+    one.type("coterie backup --name second")
+    shop.insert(one, {200})
+
+    page.says("`--from ADDRESS` takes the last complete one")
+    one.type(page.step("--as orders_then"))
+    assert shop.ids(one, "shop.orders_then") == ORDERS | {100}
+    one.type("DROP TABLE shop.orders_then")
+
+    page.says("takes the last complete backup that ended before that time, and says which")
+    assert "first" in one.type(page.step("--at").replace("2026-12-24T18:00", between))
+    assert shop.ids(one, "shop.orders_then") == ORDERS
+
+    page.says("**Writes made since the backup are dropped with the old tables.**")
+    one.type(page.step("--replace"))
+    assert shop.ids(one) == ORDERS | {100}
+
+
+@pytest.mark.long
+@pytest.mark.follows("backups/lost-cluster.md")
+def test_recovering_a_lost_cluster(site, page):
+    old = with_orders(site, 2)
+    old[0].type("coterie role create root --data /var/lib/coterie", answer="a secret\n")
+    old[0].type("coterie backup")
+    site.close()
+
+    page.says("Start a new cluster of any size")
+    [new] = site.cluster(1, first=5)
+    new.type(page.step("coterie restore"))
+    assert shop.ids(new) == ORDERS
+    assert {"role": "root"} in new.rows("SELECT role FROM system_auth.roles", "ONE")
+
+
+@pytest.mark.long
+@pytest.mark.follows("backups/schedule.md")
+def test_making_verifying_and_deleting_a_backup(site, page):
+    [one] = with_orders(site)
+    one.type(page.step("--name before-migration"))
+    one.type(page.step("--verify"))
+    assert "before-migration" in one.type("coterie backup --list")
+
+    one.type(page.step("--delete").replace("NAME", "before-migration"))
+    assert "before-migration" not in one.type("coterie backup --list")
+
+
+@pytest.mark.long
+@pytest.mark.follows("backups/problems.md")
+def test_finding_a_damaged_backup(site, page):
+    [one] = with_orders(site)
+    one.type("coterie backup --name nightly")
+    assert "nightly" in one.type(page.step("coterie status"))
+
+    page.says("reads every object of the last complete backup")
+    file = max((site.folder / "backups").rglob("*.sst"), key=lambda file: file.stat().st_size)
+    file.unlink()
+    assert file.name in one.type(page.step("--verify"), status=1)
+
+
+@pytest.mark.long
+@pytest.mark.follows("migrate/between-clusters.md")
+def test_copying_to_another_cluster(site, page):
+    [source], [target] = site.cluster(1, "10.0.1", first=5), site.cluster(1, "10.0.2", first=5)
+    shop.create(source, "'dc1': 1", leader=True)
+    target.type(page.step("coterie migrate"))
+
+    page.says("New keyspaces and tables keep `consistency`")
+    assert "consistency = 'global'" in target.type("DESCRIBE KEYSPACE shop")
+    assert shop.ids(target, level="QUORUM") == ORDERS
