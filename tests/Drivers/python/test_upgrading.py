@@ -43,8 +43,7 @@ def test_nodes_are_replaced_one_by_one_and_back_and_no_request_fails(connect, ve
             assert all(format_of(cluster, node)["level"] == format_of(cluster, node)["storeLevel"] == NEWEST_LEVEL for node in cluster.nodes)
             schema_agrees(cluster, connect)
             for node in cluster.nodes:
-                node.replace(COTERIE)
-                wait_until(lambda: see_all_alive(cluster), 30, "the nodes do not see one another after a restart")
+                replace(cluster, node, COTERIE, load.session)
             load.stop()
             load.report("three nodes replaced by today's, by those of before, and by today's again; the format level raised")
             load.check_nothing_failed()
@@ -74,8 +73,7 @@ def compact_documents(cluster, node, session):
             session.execute(SimpleStatement(insert, consistency_level=ConsistencyLevel.ALL, is_idempotent=True), row)
         if compacted() - earlier:
             return
-        node.replace(COTERIE)
-        wait_until(lambda: see_all_alive(cluster), 30, "the nodes do not see one another after a restart")
+        replace(cluster, node, COTERIE, session)
     pytest.fail("the node has compacted no file")
 
 
@@ -102,9 +100,19 @@ def the_version_before_is_refused(cluster, released, level, connect, load):
 
 def replace_one_by_one(cluster, program, load):
     for node in cluster.nodes:
-        node.replace(program)
-        wait_until(lambda: see_all_alive(cluster), 30, "the nodes do not see one another after a restart")
+        replace(cluster, node, program, load.session)
         members_of_both_versions_agree(load.session)
+
+
+def replace(cluster, node, program, session):
+    """Waits for the driver too. It can take longer to reconnect than two more restarts do, and would then have no node left."""
+    def is_connected():
+        pools = list(session.get_pools())
+        return sum(pool.open_count > 0 and not pool.is_shutdown and bool(pool.host.is_up) for pool in pools) == len(cluster.nodes)
+
+    node.replace(program)
+    wait_until(lambda: see_all_alive(cluster), 30, "the nodes do not see one another after a restart")
+    wait_until(is_connected, 60, "the driver has not reconnected after a restart")
 
 
 def members_of_both_versions_agree(session):
