@@ -32,8 +32,13 @@ internal static partial class NoticesPage
     public static string FolderOf(string package, string project = "Coterie.Cli")
     {
         var assets = JsonNode.Parse(File.ReadAllText(RepositoryFiles.PathOf($"artifacts/obj/{project}/project.assets.json")))!;
-        var library = assets["libraries"]!.AsObject().Single(library => NameOf(library.Key) == package).Value!;
-        return assets["packageFolders"]!.AsObject().Select(root => Path.Combine(root.Key, (string)library["path"]!)).First(Path.Exists);
+        var path = (string?)assets["libraries"]!.AsObject().SingleOrDefault(library => NameOf(library.Key) == package).Value?["path"]
+            ?? Downloaded(assets["project"]!["frameworks"]!.AsObject().Single().Value!["downloadDependencies"]!.AsArray());
+        return assets["packageFolders"]!.AsObject().Select(root => Path.Combine(root.Key, path)).First(Path.Exists);
+
+        // A package that is downloaded without being referenced has a range as its version, as in [1.0.0, 1.0.0].
+        string Downloaded(JsonArray downloads) => Path.Combine(
+            package.ToLowerInvariant(), $"{downloads.Single(one => (string?)one!["name"] == package)!["version"]}"[1..].Split(',')[0]);
     }
 
     private static string NameOf(string package) => package.Split('/')[0];
