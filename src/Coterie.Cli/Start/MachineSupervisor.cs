@@ -216,7 +216,7 @@ internal sealed class MachineSupervisor : IDisposable
 
     /// <summary>A refusal fails the service's start, as with a single node. Later, members keep serving without the node.</summary>
     private bool ServesWithout(int number) =>
-        _service.HasStarted && Numbers.Any(other => other != number && NodeFiles.IsMember(_nodes[other - 1].DataDirectory));
+        _service.HasAnswered && Numbers.Any(other => other != number && NodeFiles.IsMember(_nodes[other - 1].DataDirectory));
 
     /// <summary>Keeps systemd informed of the nodes' state.</summary>
     private async Task ReportAsync()
@@ -236,7 +236,7 @@ internal sealed class MachineSupervisor : IDisposable
 
                 var reports = await Task.WhenAll(expected.Select(number => StatusAsync(client, number)));
                 _stop.Token.ThrowIfCancellationRequested();
-                if (!_service.HasStarted && Array.IndexOf(reports, null) is >= 0 and var silent)
+                if (!_service.HasAnswered && Array.IndexOf(reports, null) is >= 0 and var silent)
                 {
                     _service.Opening($"waiting for node{expected[silent]}");
                     continue;

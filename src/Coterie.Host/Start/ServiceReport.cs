@@ -11,11 +11,14 @@ internal sealed class ServiceReport(TimeProvider time, Action<string> notify)
 {
     public static readonly TimeSpan ReadyWaitMax = TimeSpan.FromSeconds(60);
 
-    private long? _firstAnswer;
+    private long _firstAnswer;
     private string? _shown;
 
+    /// <summary>Whether all nodes have answered once. The bounded wait for their readiness begins then.</summary>
+    public bool HasAnswered { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); }
+
     /// <summary>Whether the start has been reported as complete.</summary>
-    public bool HasStarted { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); }
+    public bool HasStarted { get; private set; }
 
     /// <summary>Reports that a node does not answer at its admin address yet. That may last, while it replays its log.</summary>
     public void Opening(string status) => notify($"{ServiceManager.StillStarting}\n{ServiceManager.StatusField(_shown = status)}");
@@ -24,8 +27,12 @@ internal sealed class ServiceReport(TimeProvider time, Action<string> notify)
     /// <param name="isAwaited">Whether one of them was a member before this start, and is not ready.</param>
     public void Update(string status, bool isAwaited)
     {
-        _firstAnswer ??= time.GetTimestamp();
-        if (!HasStarted && isAwaited && time.GetElapsedTime(_firstAnswer.Value) < ReadyWaitMax)
+        if (!HasAnswered)
+        {
+            (_firstAnswer, HasAnswered) = (time.GetTimestamp(), true);
+        }
+
+        if (!HasStarted && isAwaited && time.GetElapsedTime(_firstAnswer) < ReadyWaitMax)
         {
             Opening(status);
         }

@@ -21,7 +21,10 @@ internal sealed class NotifySocket : IDisposable
     }
 
     /// <summary>Waits for a state, such as <c>READY=1</c>, and skips those before it.</summary>
-    public async Task ReceiveAsync(string state)
+    public Task ReceiveAsync(string state) => ReceiveAsync(received => received == state);
+
+    /// <inheritdoc cref="ReceiveAsync(string)"/>
+    public async Task ReceiveAsync(Func<string, bool> isIt)
     {
         using var maxWait = new CancellationTokenSource(TimeSpan.FromMinutes(2));
         var buffer = new byte[1024];
@@ -33,7 +36,7 @@ internal sealed class NotifySocket : IDisposable
                 Array.ForEach(message.Split('\n'), _received.Enqueue);
             }
         }
-        while (_received.Dequeue() != state);
+        while (!isIt(_received.Dequeue()));
     }
 
     public void Dispose() => _socket.Dispose();

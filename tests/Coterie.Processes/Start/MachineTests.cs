@@ -123,6 +123,30 @@ public sealed class MachineTests : IDisposable
         }
     }
 
+    /// <summary>Otherwise the wait for that node would have no bound.</summary>
+    [Fact]
+    public async Task A_node_that_freezes_while_readiness_is_awaited_does_not_count_as_still_opening()
+    {
+        // A former member whose only peer is down answers, but does not become ready.
+        _machine.Settings["InitialNodes"]!.AsArray().Add($"{Addresses.Following(_machine.Address, 1)}:{Addresses.PeerPort}");
+        Directory.CreateDirectory(_machine.DataDirectory);
+        File.WriteAllText(Path.Combine(_machine.DataDirectory, "coterie.node"), """{"ClusterName":"test","PeerAddress":""}""");
+        File.WriteAllText(Path.Combine(_machine.DataDirectory, "coterie.member"), "");
+        await using var service = Start(nodes: 2);
+        await _systemd.ReceiveAsync(static state => state.StartsWith("STATUS=node1 is starting", StringComparison.Ordinal));
+
+        var process = (int)(await StatusAsync(1))["processId"]!;
+        Signals.Send(process, PosixSignalNumber.Stop);
+        try
+        {
+            await _systemd.ReceiveAsync("STATUS=node1 is not answering");
+        }
+        finally
+        {
+            Signals.Send(process, PosixSignalNumber.Kill);
+        }
+    }
+
     private CoterieProcess Start(int nodes)
     {
         _machine.Settings["Nodes"] = nodes;
