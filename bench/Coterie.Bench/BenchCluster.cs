@@ -259,6 +259,9 @@ internal sealed class BenchCluster : IAsyncDisposable
     /// <summary>Returns the private memory of the node process that uses the most, in bytes.</summary>
     public long MemoryOfLargest() => _processes.Where(static process => process is not null).Max(static process => ProcessFigures.Memory(process!.Id));
 
+    /// <summary>The open file descriptors of all running nodes, sockets included.</summary>
+    public int Descriptors() => _processes.OfType<CoterieProcess>().Sum(static process => ProcessFigures.OpenFiles(process.Id));
+
     /// <summary>Bytes of all nodes' files.</summary>
     public long DiskBytes() => _nodes.Sum(static node => BytesIn(node.DataDirectory));
 

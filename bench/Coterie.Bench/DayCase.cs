@@ -7,7 +7,8 @@ namespace Coterie.Bench;
 
 /// <summary>
 /// A soak test with typical workloads at a steady rate: carts that are filled and deleted, events that expire after a minute, and queues.
-/// Deleted data leaves the disk after half an hour (decision 0003); from then on, disk, memory and latency must stay flat.
+/// Deleted data leaves the disk after half an hour (decision 0003); from then on, the use of disk, memory, descriptors
+/// and threads must stay flat, and so must latency.
 /// </summary>
 internal static class DayCase
 {
@@ -22,7 +23,7 @@ internal static class DayCase
     /// <summary>The minutes after which the steady state begins: sweeps then remove data as fast as it is written.</summary>
     private const int SettledAfterMinutes = 40;
 
-    /// <summary>The factor by which disk use and memory may grow in the steady state, as compactions and GCs are irregular.</summary>
+    /// <summary>The factor by which the use of a resource may grow in the steady state, as compactions and GCs are irregular.</summary>
     private const double GrowthBound = 1.2;
 
     /// <summary>The median follows the machine's other work, which has raised it 1.65 times within a run.</summary>
@@ -37,14 +38,21 @@ internal static class DayCase
         clients.Begin(clients: 1, CartAsync);
         clients.Begin(clients: 1, QueueAsync);
         clients.Begin(clients: 3, EventAsync);
-        Console.WriteLine("minute  requests/s   p50 ms   p99 ms  disk MB  memory MB, of the largest node");
+        Console.WriteLine("minute  requests/s   p50 ms   p99 ms  disk MB  memory MB  descriptors  threads");
         var taken = new List<Minute>();
         for (var minute = 1; minute <= minutes; minute++)
         {
             var watch = Stopwatch.StartNew();
             await Task.Delay(TimeSpan.FromMinutes(1));
             var times = clients.TakeTimes();
-            taken.Add(new Minute(times.Count / watch.Elapsed.TotalSeconds, times[times.Count / 2], times[times.Count * 99 / 100], cluster.DiskBytes() / 1e6, cluster.MemoryOfLargest() / 1e6));
+            taken.Add(new Minute(
+                times.Count / watch.Elapsed.TotalSeconds,
+                times[times.Count / 2],
+                times[times.Count * 99 / 100],
+                cluster.DiskBytes() / 1e6,
+                cluster.MemoryOfLargest() / 1e6,
+                cluster.Descriptors(),
+                cluster.Threads().Count));
             Say($"{minute,6}", taken[^1]);
         }
 
@@ -123,24 +131,32 @@ internal static class DayCase
         Console.WriteLine(FormattableString.Invariant($"most disk use: {earlierPeak:F0} MB in the first {SettledAfterMinutes} minutes, {peak:F0} MB after them"));
         Verdict.AtMost("growth of the peak of disk use", peak / earlierPeak, GrowthBound);
         Verdict.AtMost("growth of memory", after.Memory / before.Memory, GrowthBound);
+        Verdict.AtMost("growth of open descriptors", after.Descriptors / before.Descriptors, GrowthBound);
+        Verdict.AtMost("growth of threads", after.Threads / before.Threads, GrowthBound);
         Verdict.AtMost("growth of the median latency", after.P50 / before.P50, LatencyGrowthBound, LatencyGrowthAim);
     }
 
     private static void Say(string what, Minute minute) => Console.WriteLine(string.Create(
-        CultureInfo.InvariantCulture, $"{what}  {minute.Rate,10:F0}  {minute.P50,7:F2}  {minute.P99,7:F2}  {minute.Disk,7:F0}  {minute.Memory,9:F0}"));
+        CultureInfo.InvariantCulture,
+        $"{what}  {minute.Rate,10:F0}  {minute.P50,7:F2}  {minute.P99,7:F2}  {minute.Disk,7:F0}  {minute.Memory,9:F0}  " +
+        $"{minute.Descriptors,11:F0}  {minute.Threads,7:F0}"));
 
     /// <param name="Rate">Requests a second.</param>
     /// <param name="P50">The median latency in milliseconds.</param>
     /// <param name="P99">The p99 latency in milliseconds.</param>
     /// <param name="Disk">The disk use of all nodes, in megabytes.</param>
     /// <param name="Memory">The memory of the largest node, in megabytes.</param>
-    private sealed record Minute(double Rate, double P50, double P99, double Disk, double Memory)
+    /// <param name="Descriptors">The open file descriptors of all nodes.</param>
+    /// <param name="Threads">The threads of all nodes.</param>
+    private sealed record Minute(double Rate, double P50, double P99, double Disk, double Memory, double Descriptors, double Threads)
     {
         public static Minute Median(List<Minute> of) => new(
             Figures.Median(of.Select(static one => one.Rate)),
             Figures.Median(of.Select(static one => one.P50)),
             Figures.Median(of.Select(static one => one.P99)),
             Figures.Median(of.Select(static one => one.Disk)),
-            Figures.Median(of.Select(static one => one.Memory)));
+            Figures.Median(of.Select(static one => one.Memory)),
+            Figures.Median(of.Select(static one => one.Descriptors)),
+            Figures.Median(of.Select(static one => one.Threads)));
     }
 }
