@@ -35,7 +35,11 @@ lacking() {
             imports pytest || say python3-pytest
             imports boto3 || say python3-boto3
             ;;
-        Guides) imports pytest || say python3-pytest ;;
+        Guides)
+            imports pytest || say python3-pytest
+            imports boto3 || say python3-boto3
+            has curl || say curl
+            ;;
         Stored) imports cassandra || say python3-cassandra ;;
         Packages*)
             has curl || say curl

@@ -74,6 +74,7 @@ class Machine:
         self.folder = site.folder / address.replace(".", "-")
         self.data = self.folder / "data"
         self.process: subprocess.Popen | None = None
+        self.login: list[str] = []
         self._site = site
         self._settings = {
             "ClusterName": "shop",
@@ -87,14 +88,14 @@ class Machine:
 
     def configure(self, **settings) -> None:
         self._settings |= settings
-        (self.folder / "coterie.json").write_text(self._site.localize(json.dumps(self._settings)))
+        (self.folder / "coterie.json").write_text(self._site.localize(json.dumps(self._settings)).replace("/etc/coterie", str(self.folder)))
 
     def type(self, step: str, answer: str = "", status: int = 0, folder: pathlib.Path | None = None) -> str:
         """Runs a step, checks its exit status, and returns its output. A step that runs a node returns once that has been started."""
         output = ""
         for command in self._site.localize(step).split(" && "):
             command = command.replace("/etc/coterie", str(self.folder)).replace("/var/lib/coterie", str(self.data))
-            match shlex.split(command.removeprefix("sudo -u coterie ")):
+            match shlex.split(command.removeprefix("sudo -u coterie "), comments=True):
                 case ["systemctl", action, "coterie"]:
                     {"stop": self.stop, "start": lambda: start(self), "restart": self.restart}[action]()
                 case ["coterie", "start" | "replace", *_] as words:
@@ -105,8 +106,13 @@ class Machine:
                     assert done.returncode == status, f"{command}\n{output}"
         return output
 
-    def tries(self, command: str) -> bool:
-        return self._run(command, shlex.split(command), "", self.folder).returncode == 0
+    def tries(self, command: str, answer: str = "") -> bool:
+        return self._run(command, shlex.split(command), answer, self.folder).returncode == 0
+
+    def log_in(self, role: str, password: str) -> None:
+        """Later statements run as this role."""
+        (self.folder / "password").write_text(password)
+        self.login = ["--user", role, "--password-file", str(self.folder / "password")]
 
     def rows(self, query: str, level: str = "ALL") -> list[dict]:
         output = self.type(f"coterie cql --json --consistency {level} -e {shlex.quote(query)}")
@@ -152,10 +158,16 @@ class Machine:
     def _run(self, command: str, words: list[str], answer: str, folder: pathlib.Path) -> subprocess.CompletedProcess:
         if words[0].isupper():
             words = ["coterie", "cql", "--consistency", "QUORUM", "-e", command]
-        if words[0] != "coterie":
-            words = ["bash", "-c", command]
-        else:
-            has_contact = "--contact" in words or words[1] in ("migrate", "check-config", "role")
-            words = [COTERIE, *words[1:], *([] if has_contact else ["--contact", self.address])]
+        if words[0] == "coterie":
+            words = [COTERIE, *words[1:], *self._options_for(words)]
+            command = " ".join(word if word in ("<", ">") else shlex.quote(word) for word in words)
+
+        # In a session without a terminal, passwords are read from the standard input.
         return subprocess.run(
-            words, input=answer, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, cwd=folder, timeout=WAIT_SECONDS, check=False)
+            ["bash", "-c", command], input=answer, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, cwd=folder,
+            timeout=WAIT_SECONDS, check=False, start_new_session=True)
+
+    def _options_for(self, words: list[str]) -> list[str]:
+        asks_no_node = words[1] in ("migrate", "check-config", "role", "cert", "quorum") or "key-file" in words
+        contact = [] if asks_no_node or "--contact" in words else ["--contact", self.address]
+        return contact + (self.login if words[1] == "cql" and "--user" not in words else [])

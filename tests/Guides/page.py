@@ -25,6 +25,17 @@ class Page:
         assert mentioned, f"{self.path} has no further step with: {part}"
         return min(mentioned, key=len)
 
+    def skip(self, part: str, because: str) -> None:
+        """Marks a step as one that cannot run here."""
+        assert because
+        self.untaken.remove(next(step for step in self.untaken if part in step))
+
+    def block(self, part: str) -> str:
+        """The fenced block that contains this text, for a script of several lines. Its steps count as taken."""
+        block = next(block for block in re.findall(r"^```\w*\n(.*?)^```", self._text, re.MULTILINE | re.DOTALL) if part in block)
+        self.untaken = [step for step in self.untaken if step not in block]
+        return block
+
     def says(self, sentence: str) -> None:
         """Ties a check to the statement that it is for, so that a page cannot come to promise something else unnoticed."""
         assert sentence in self._text, f"{self.path} no longer says: {sentence}"

@@ -1,8 +1,11 @@
 """The data that the manual's examples assume, and what the tests ask about it."""
 
+import boto3
+import botocore.config
 from machines import Machine, until
 
 ORDERS = set(range(40))
+ITEM = {"id": {"S": "ann"}, "drink": {"S": "tea"}}
 
 
 def create(machine: Machine, copies: str = "'dc1': 3", keyspace: str = "shop", table: str = "orders", leader: bool = False) -> None:
@@ -19,6 +22,33 @@ def insert(machine: Machine, ids: set[int], table: str = "shop.orders", level: s
 
 def ids(machine: Machine, table: str = "shop.orders", level: str = "ALL") -> set[int]:
     return {row["id"] for row in machine.rows(f"SELECT id FROM {table}", level)}
+
+
+def create_cart(machine: Machine) -> None:
+    """The table of the README's tour, with one copy."""
+    machine.type(
+        "CREATE KEYSPACE shop WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 1}; "
+        "CREATE TABLE shop.cart (id int PRIMARY KEY, v text); INSERT INTO shop.cart (id, v) VALUES (1, 'tea')")
+
+
+def with_dynamodb(number: int = 1, **settings) -> dict:
+    """The settings with which a machine serves DynamoDB's API."""
+    return {"DynamoDb": {"Address": f"10.0.0.{number}:8000", **settings}}
+
+
+def dynamodb(machine: Machine, key: str = "any", secret: str = "any"):
+    config = botocore.config.Config(retries={"max_attempts": 0}, read_timeout=120)
+    return boto3.client(
+        "dynamodb", "us-east-1", endpoint_url=f"http://{machine.address}:8000",
+        aws_access_key_id=key, aws_secret_access_key=secret, config=config)
+
+
+def create_items(client, table: str) -> None:
+    """Creates a table of DynamoDB's API, with one item."""
+    client.create_table(
+        TableName=table, BillingMode="PAY_PER_REQUEST", KeySchema=[{"AttributeName": "id", "KeyType": "HASH"}],
+        AttributeDefinitions=[{"AttributeName": "id", "AttributeType": "S"}])
+    client.put_item(TableName=table, Item=ITEM)
 
 
 def settle(machine: Machine, members: int) -> None:

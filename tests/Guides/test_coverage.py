@@ -7,10 +7,10 @@ HERE = pathlib.Path(__file__).parent
 
 
 def test_every_page_with_steps_is_followed_or_has_a_reason():
-    pages = [page for folder in ("guide", "security") for page in (DOCS / folder).rglob("*.md")]
+    pages = DOCS.rglob("*.md")
     with_steps = {str(page.relative_to(DOCS)) for page in pages if Page(page).untaken}
     sources = "".join(test.read_text() for test in HERE.glob("test_*.py"))
-    followed = {f"guide/{name}" for name in re.findall(r'mark\.follows\("([^"]+)"\)', sources)}
+    followed = set(re.findall(r'mark\.follows\("([^"]+)"\)', sources))
     listed = set(re.findall(r"^([^#\s]+) \| \S", (HERE / "not-followed.txt").read_text(), re.MULTILINE))
 
     assert sorted(with_steps - followed - listed) == [], "write a test for these pages, or add them to not-followed.txt"

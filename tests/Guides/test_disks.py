@@ -10,14 +10,14 @@ from shop import ORDERS
 pytestmark = pytest.mark.long
 
 
-@pytest.mark.follows("repair.md")
+@pytest.mark.follows("guide/repair.md")
 def test_comparing_replicas(site, page):
     one, *_ = site.cluster(3)
     shop.create(one, table="cart")
     assert "0 rows different, nothing sent (dry run)" in one.type(page.step("coterie repair shop"))
 
 
-@pytest.mark.follows("repair/lost-disk.md")
+@pytest.mark.follows("guide/repair/lost-disk.md")
 def test_refilling_a_lost_disk(site, page):
     one, two, three = site.cluster(3)
     shop.create(one)
@@ -44,7 +44,7 @@ def test_refilling_a_lost_disk(site, page):
     assert shop.ids_of_sole_survivor(two, [one]) == ORDERS
 
 
-@pytest.mark.follows("repair/most-disks.md")
+@pytest.mark.follows("guide/repair/most-disks.md")
 def test_recovering_from_two_lost_disks_of_three(site, page):
     one, two, three = site.cluster(3)
     shop.create(three)
@@ -67,7 +67,7 @@ def test_recovering_from_two_lost_disks_of_three(site, page):
     assert shop.ids_of_sole_survivor(one, [two, three]) == ORDERS
 
 
-@pytest.mark.follows("repair/old-disk.md")
+@pytest.mark.follows("guide/repair/old-disk.md")
 def test_choosing_the_data_of_an_old_disk(site, page):
     one, two = site.cluster(2)
     shop.create(one, "'dc1': 2")
@@ -100,7 +100,7 @@ def test_choosing_the_data_of_an_old_disk(site, page):
     assert shop.ids_of_sole_survivor(two, [one]) == ORDERS | {100}
 
 
-@pytest.mark.follows("upgrade/snapshots.md")
+@pytest.mark.follows("guide/upgrade/snapshots.md")
 def test_taking_snapshots(site, page):
     machines = site.cluster(2)
     page.says("takes a snapshot on all nodes at once")
@@ -111,7 +111,7 @@ def test_taking_snapshots(site, page):
     assert not any((machine.data / "snapshots" / "before-change").exists() for machine in machines)
 
 
-@pytest.mark.follows("upgrade/roll-back.md")
+@pytest.mark.follows("guide/upgrade/roll-back.md")
 def test_rolling_back_a_cluster(site, page):
     machines = site.cluster(3)
     one = machines[0]

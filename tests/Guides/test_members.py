@@ -10,7 +10,7 @@ from shop import ORDERS
 pytestmark = pytest.mark.long
 
 
-@pytest.mark.follows("operate.md")
+@pytest.mark.follows("guide/operate.md")
 def test_restarting_a_node(site, page):
     one, two, three = site.cluster(3)
     shop.create(one)
@@ -24,7 +24,7 @@ def test_restarting_a_node(site, page):
     one.type(restart.split(" && ")[0], status=1)
 
 
-@pytest.mark.follows("operate/add-node.md")
+@pytest.mark.follows("guide/operate/add-node.md")
 def test_adding_a_node(site, page):
     first = site.cluster(3)
     shop.create(first[0])
@@ -48,7 +48,7 @@ def test_adding_a_node(site, page):
     assert "Unavailable" in first[0].type("coterie cql --consistency ONE -e 'SELECT id FROM shop.orders'", status=1)
 
 
-@pytest.mark.follows("operate/remove-node.md")
+@pytest.mark.follows("guide/operate/remove-node.md")
 def test_removing_a_live_node(site, page):
     one, *_, four = site.cluster(4)
     shop.create(one)
@@ -73,7 +73,7 @@ def test_removing_a_live_node(site, page):
     assert four.wait_for_exit() == 78
 
 
-@pytest.mark.follows("operate/dead-node.md")
+@pytest.mark.follows("guide/operate/dead-node.md")
 def test_replacing_and_removing_a_dead_node(site, page):
     *three, four = site.cluster(4)
     shop.create(three[0])
@@ -95,7 +95,7 @@ def test_replacing_and_removing_a_dead_node(site, page):
     assert shop.ids_of_sole_survivor(three[0], three[1:]) == ORDERS
 
 
-@pytest.mark.follows("operate/lost-majority.md")
+@pytest.mark.follows("guide/operate/lost-majority.md")
 def test_recovering_from_a_lost_majority(site, page):
     *dead, four, five = site.cluster(5)
     shop.create(four, "'dc1': 4")
@@ -113,7 +113,7 @@ def test_recovering_from_a_lost_majority(site, page):
     assert shop.ids(four, level="QUORUM") == ORDERS
 
 
-@pytest.mark.follows("operate/replication.md")
+@pytest.mark.follows("guide/operate/replication.md")
 def test_changing_the_replication_factor(site, page):
     one, *others = site.cluster(5)
     shop.create(one)
@@ -124,7 +124,7 @@ def test_changing_the_replication_factor(site, page):
     assert shop.ids_of_sole_survivor(one, others) == ORDERS
 
 
-@pytest.mark.follows("operate/move-node.md")
+@pytest.mark.follows("guide/operate/move-node.md")
 def test_changing_the_address_of_a_node(site, page):
     one, two, three = site.cluster(3)
     shop.create(one)
@@ -139,7 +139,7 @@ def test_changing_the_address_of_a_node(site, page):
     assert shop.ids_of_sole_survivor(moved, [one, two]) == ORDERS
 
 
-@pytest.mark.follows("large-machines/operate.md")
+@pytest.mark.follows("guide/large-machines/operate.md")
 def test_operating_a_machine_with_several_nodes(site, page):
     one, two, three = site.cluster(3, each=lambda number: {"Nodes": 4 if number == 1 else 2})
     shop.settle(one, 8)

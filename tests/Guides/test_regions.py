@@ -12,7 +12,7 @@ def in_two_regions(number):
     return {"Datacenter": "dc1" if number <= 3 else "dc2"}
 
 
-@pytest.mark.follows("regions.md")
+@pytest.mark.follows("guide/regions.md")
 def test_keeping_copies_in_each_region(site, page):
     machines = site.cluster(6, each=in_two_regions)
     machines[0].type(page.step("CREATE KEYSPACE"))
@@ -24,7 +24,7 @@ def test_keeping_copies_in_each_region(site, page):
     assert shop.ids(machines[4], level="LOCAL_QUORUM") == ORDERS | {100}
 
 
-@pytest.mark.follows("regions/add-region.md")
+@pytest.mark.follows("guide/regions/add-region.md")
 def test_adding_and_retiring_a_region(site, page):
     old = site.cluster(3)
     shop.create(old[0])
@@ -45,7 +45,7 @@ def test_adding_and_retiring_a_region(site, page):
     assert shop.ids_of_sole_survivor(old[0], old[1:]) == ORDERS
 
 
-@pytest.mark.follows("regions/lost-region.md")
+@pytest.mark.follows("guide/regions/lost-region.md")
 def test_giving_up_a_lost_region(site, page):
     machines = site.cluster(6, each=in_two_regions)
     one = machines[0]
@@ -61,7 +61,7 @@ def test_giving_up_a_lost_region(site, page):
     until("the leader-based keyspace takes writes", lambda: one.tries("INSERT INTO bank.accounts (id) VALUES (100)"))
 
 
-@pytest.mark.follows("regions/backups.md")
+@pytest.mark.follows("guide/regions/backups.md")
 def test_backing_up_each_region(site, page):
     def with_address(number):
         backup = {"To": f"s3://backups-{'west' if number == 1 else 'east'}/shop-1", "Scope": "datacenter", "Every": "0s"}
@@ -77,3 +77,22 @@ def test_backing_up_each_region(site, page):
     shop.settle(west, 2)
     west.type(page.step("coterie restore"))
     assert shop.ids(west, "shop.orders_then") == ORDERS
+
+
+@pytest.mark.follows("guide/regions/cut-off.md")
+def test_routing_clients_to_a_region_without_a_majority(site, page):
+    machines = site.cluster(4, each=lambda number: {"Datacenter": "dc1" if number == 1 else "dc2"})
+    alone = machines[0]
+    shop.create(alone, "'dc1': 1, 'dc2': 3")
+    shop.lose([alone], *machines[1:])
+
+    page.says("Plain `/readyz` fails without a majority of all nodes")
+    until("the node reports that it has no majority", lambda: not alone.tries(f"curl --fail http://{alone.address}:9180/readyz"))
+    alone.type(page.step("majority=local"))
+
+    page.says("Requests at local levels work everywhere")
+    shop.insert(alone, {100}, level="LOCAL_QUORUM")
+    assert shop.ids(alone, level="LOCAL_QUORUM") == ORDERS | {100}
+    page.says("answers `CREATE … IF NOT EXISTS` and logins from what it knows")
+    alone.type("CREATE TABLE IF NOT EXISTS shop.orders (id int PRIMARY KEY)")
+    assert "Unavailable" in alone.type("CREATE TABLE shop.returns (id int PRIMARY KEY)", status=1)

@@ -1,6 +1,7 @@
 """The procedures that save tables, bring them back or copy them."""
 
 import datetime
+import pathlib
 
 import pytest
 import shop
@@ -15,7 +16,7 @@ def with_orders(site, nodes=1):
     return machines
 
 
-@pytest.mark.follows("operate/undrop.md")
+@pytest.mark.follows("guide/operate/undrop.md")
 def test_recovering_dropped_tables(site, page):
     [one] = with_orders(site)
     shop.create(one, "'dc1': 1", "bank", "accounts")
@@ -31,7 +32,7 @@ def test_recovering_dropped_tables(site, page):
 
 
 @pytest.mark.long
-@pytest.mark.follows("backups.md")
+@pytest.mark.follows("guide/backups.md")
 def test_restoring_beside_the_live_table(site, page):
     one, two, three = with_orders(site, 3)
     page.says("backups stay complete while any one node is dead or sick")
@@ -44,7 +45,7 @@ def test_restoring_beside_the_live_table(site, page):
 
 
 @pytest.mark.long
-@pytest.mark.follows("backups/restore.md")
+@pytest.mark.follows("guide/backups/restore.md")
 def test_restoring_tables(site, page):
     [one] = with_orders(site)
     one.type("coterie backup --name first")
@@ -68,7 +69,7 @@ def test_restoring_tables(site, page):
 
 
 @pytest.mark.long
-@pytest.mark.follows("backups/lost-cluster.md")
+@pytest.mark.follows("guide/backups/lost-cluster.md")
 def test_recovering_a_lost_cluster(site, page):
     old = with_orders(site, 2)
     old[0].type("coterie role create root --data /var/lib/coterie", answer="a secret\n")
@@ -83,7 +84,7 @@ def test_recovering_a_lost_cluster(site, page):
 
 
 @pytest.mark.long
-@pytest.mark.follows("backups/schedule.md")
+@pytest.mark.follows("guide/backups/schedule.md")
 def test_making_verifying_and_deleting_a_backup(site, page):
     [one] = with_orders(site)
     one.type(page.step("--name before-migration"))
@@ -95,7 +96,7 @@ def test_making_verifying_and_deleting_a_backup(site, page):
 
 
 @pytest.mark.long
-@pytest.mark.follows("backups/problems.md")
+@pytest.mark.follows("guide/backups/problems.md")
 def test_finding_a_damaged_backup(site, page):
     [one] = with_orders(site)
     one.type("coterie backup --name nightly")
@@ -108,7 +109,7 @@ def test_finding_a_damaged_backup(site, page):
 
 
 @pytest.mark.long
-@pytest.mark.follows("migrate/between-clusters.md")
+@pytest.mark.follows("guide/migrate/between-clusters.md")
 def test_copying_to_another_cluster(site, page):
     [source], [target] = site.cluster(1, "10.0.1", first=5), site.cluster(1, "10.0.2", first=5)
     shop.create(source, "'dc1': 1", leader=True)
@@ -117,3 +118,31 @@ def test_copying_to_another_cluster(site, page):
     page.says("New keyspaces and tables keep `consistency`")
     assert "consistency = 'global'" in target.type("DESCRIBE KEYSPACE shop")
     assert shop.ids(target, level="QUORUM") == ORDERS
+
+
+@pytest.mark.long
+@pytest.mark.follows("guide/migrate.md")
+def test_copying_again_after_later_writes(site, page):
+    """The source is a Coterie, which speaks the same protocol as Cassandra."""
+    [source], [target] = site.cluster(1, first=5), site.cluster(1, "10.0.1", first=5)
+    shop.create(source, "'dc1': 1")
+    assert "alike" in target.type(page.step("coterie migrate"))
+
+    source.type("INSERT INTO shop.orders (id) VALUES (100); DELETE FROM shop.orders WHERE id = 0")
+    (target.folder / "password.txt").write_text("not asked for")
+    page.says("Later runs write only the differences")
+    assert "copied: 1 rows written, 1 deleted" in target.type(page.step("--rate"))
+    assert shop.ids(target) == ORDERS - {0} | {100}
+
+
+@pytest.mark.long
+@pytest.mark.follows("guide/backups/directories.md")
+def test_backing_up_to_another_directory(site, page):
+    [one] = with_orders(site)
+    one.type(page.step("coterie backup"))
+
+    page.says("you can move, archive or delete each `DIR/NAME`")
+    [backup] = pathlib.Path(site.localize("/mnt/backups/manual")).iterdir()
+    one.type(f"mv {backup} /mnt/archive")
+    one.type("coterie restore --from /mnt/archive --table shop.orders --as orders_then")
+    assert shop.ids(one, "shop.orders_then") == ORDERS

@@ -1,0 +1,54 @@
+"""The procedures for the tables of DynamoDB's API."""
+
+import json
+
+import pytest
+import shop
+from machines import until
+
+pytestmark = pytest.mark.long
+
+
+@pytest.mark.follows("guide/dynamodb/connecting.md")
+def test_listing_the_nodes_for_a_balancer(site, page):
+    machines = site.cluster(3, each=shop.with_dynamodb)
+    shop.settle(machines[0], 3)
+    step = page.step("localnodes").replace("curl", "curl --silent")
+    assert sorted(json.loads(machines[0].type(step))) == [machine.address for machine in machines]
+
+    page.says("That answers 200 while a node serves, also without a majority")
+    shop.lose(machines[:1], *machines[1:])
+    machines[0].type("curl --fail http://127.0.0.1:8000/")
+    page.says("the data centre's nodes that are up")
+    until("only one node is listed", lambda: json.loads(machines[0].type(step)) == [machines[0].address])
+
+
+@pytest.mark.follows("guide/dynamodb/cql.md")
+def test_reading_items_from_cql(site, page):
+    [one] = site.cluster(1, each=shop.with_dynamodb)
+    shop.create_items(shop.dynamodb(one), "carts")
+
+    page.says("`item_json` shows all other attributes in DynamoDB's JSON")
+    [row] = one.rows(page.step("SELECT"), "QUORUM")
+    key, others = row.values()
+    assert (key, json.loads(others)) == ("ann", {"drink": {"S": "tea"}})
+
+    page.says("It can drop one, and changes nothing else")
+    one.type("DELETE FROM dynamodb.carts WHERE id = 'ann'", status=1)
+    one.type("DROP TABLE dynamodb.carts")
+    assert shop.dynamodb(one).list_tables()["TableNames"] == []
+
+
+@pytest.mark.follows("guide/dynamodb/import-and-export.md")
+def test_exporting_and_importing_a_table(site, page):
+    [one] = site.cluster(1, each=shop.with_dynamodb)
+    client = shop.dynamodb(one)
+    shop.create_items(client, "orders")
+    one.type(page.step("coterie export"))
+    (one.folder / "orders.json").write_text(json.dumps({"Table": client.describe_table(TableName="orders")["Table"]}, default=str))
+    client.delete_table(TableName="orders")
+
+    # Coterie's export stands in for Amazon's, which has the same format.
+    page.says("creates the table if it is missing")
+    one.type(page.step("coterie import").replace("exports/shop", "exports/back"))
+    assert client.scan(TableName="orders", ConsistentRead=True)["Items"] == [shop.ITEM]

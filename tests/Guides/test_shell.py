@@ -1,0 +1,101 @@
+"""The examples of the shell, and of statements that other guides give to type there."""
+
+import json
+import uuid
+
+import pytest
+import shop
+
+pytestmark = pytest.mark.long
+
+SCRIPT = "INSERT INTO shop.cart (id, v) VALUES (2, 'coffee');\n"
+
+
+@pytest.fixture
+def one(site):
+    [machine] = site.cluster(1)
+    shop.create_cart(machine)
+    return machine
+
+
+def drinks(machine):
+    return {row["v"] for row in machine.rows("SELECT v FROM shop.cart")}
+
+
+@pytest.mark.follows("guide/shell.md")
+def test_typing_statements(one, page):
+    assert "tea" in one.type(page.step("# a prompt"), answer="SELECT v FROM shop.cart;\n")
+    assert "tea" in one.type(page.step("# one statement"))
+    (one.folder / "schema.cql").write_text(SCRIPT)
+    one.type(page.step("# a script"))
+    assert drinks(one) == {"tea", "coffee"}
+
+    page.says("show where a read at `QUORUM` spends its time")
+    traced = one.type("coterie cql", answer=page.block("TRACING ON"))
+    assert "tea" in traced and "QUORUM" in traced and "elapsed" in traced.lower()
+
+
+@pytest.mark.follows("guide/shell/json.md")
+def test_printing_json(one, page):
+    printed = one.type(page.step("--json")).strip()
+    page.says(f"    {printed}\n")
+
+    page.says("Values have the forms that `INSERT JSON` reads")
+    one.type(f"TRUNCATE shop.cart; INSERT INTO shop.cart JSON '{printed}'")
+    assert one.rows("SELECT * FROM shop.cart") == [json.loads(printed)]
+
+
+@pytest.mark.follows("guide/shell/scripts.md")
+def test_running_scripts(one, page):
+    (one.folder / "schema.cql").write_text(SCRIPT)
+    one.type(page.step("-f schema.cql"))
+    assert "coffee" in one.type(page.step("USE shop"))
+
+    page.says("A script stops at the first statement that fails, with exit status 1")
+    (one.folder / "schema.cql").write_text("DELETE FROM shop.cart WHERE id = 2;\nSELECT * FROM shop.missing;\nTRUNCATE shop.cart;\n")
+    one.type(page.step("< schema.cql"), status=1)
+    assert drinks(one) == {"tea"}
+
+    page.says("A script can carry its own rows")
+    assert "coffee" in one.type("coterie cql", answer=page.block("FROM STDIN;"))
+
+
+@pytest.mark.follows("compatibility.md")
+def test_loading_a_schema_that_was_dumped(one, page):
+    schema = one.type("DESCRIBE SCHEMA")
+    (one.folder / "schema.cql").write_text(schema)
+    one.type("DROP KEYSPACE shop")
+
+    one.type(page.step("-f schema.cql"))
+    assert one.type("DESCRIBE SCHEMA") == schema
+
+
+@pytest.mark.follows("guide/carts/siblings.md")
+def test_keeping_concurrent_versions(one, page):
+    one.type("USE shop; " + page.step("CREATE TABLE"))
+    read = "USE shop; " + page.step("SELECT")
+    delete, insert = (page.step(part).split(";")[0] for part in ("DELETE", "INSERT"))
+
+    def write(body, seen):
+        versions = f"({', '.join(row['version'] for row in seen)})"
+        values = f"{uuid.uuid4()}, '{body}'"
+        one.type(f"USE shop; BEGIN UNLOGGED BATCH {delete.replace('?', versions)}; {insert.replace('?, ?', values)}; APPLY BATCH")
+
+    write("tea", [])
+    seen_by_both = one.rows(read)
+    write("tea, milk", seen_by_both)
+    write("tea, sugar", seen_by_both)
+    page.says("| tea, milk · tea, sugar |")
+    siblings = one.rows(read)
+    assert sorted(row["body"] for row in siblings) == ["tea, milk", "tea, sugar"]
+
+    write("tea, milk, sugar", siblings)
+    assert [row["body"] for row in one.rows(read)] == ["tea, milk, sugar"]
+
+
+@pytest.mark.follows("guide/console/query.md")
+def test_the_example_of_the_query_page(site, page):
+    [one] = site.cluster(1)
+    shop.create(one, "'dc1': 1")
+    one.type("CREATE TABLE shop.cart (customer text PRIMARY KEY); INSERT INTO shop.cart (customer) VALUES ('ann')")
+    assert one.rows(page.step("SELECT")) == [{"customer": "ann"}]

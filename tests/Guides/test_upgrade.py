@@ -1,0 +1,30 @@
+"""The format level after an upgrade. Drivers/python/test_upgrading.py replaces the programs themselves, starting from the last release."""
+
+import pytest
+import shop
+from shop import ORDERS
+
+pytestmark = pytest.mark.long
+
+HELD = {"FormatLevel": {"Hold": True, "RaiseAfter": "1s"}}
+
+
+@pytest.mark.follows("guide/upgrade.md")
+def test_raising_a_level_that_is_held(site, page):
+    one, *others = site.cluster(3, **HELD)
+    shop.create(one)
+    page.says("the level stays while any member runs with `FormatLevel:Hold=true`")
+    assert "level 11" in one.type("coterie format")
+
+    one.type(page.step("format raise"))
+    assert "level 11" not in one.type(page.step("coterie format"))
+    page.says("Stored data stays as it is when the level rises")
+    assert shop.ids_of_sole_survivor(one, others) == ORDERS
+
+
+@pytest.mark.follows("guide/upgrade/format-levels.md")
+def test_seeing_the_level_of_a_new_cluster(site, page):
+    [one] = site.cluster(1)
+    page.says("the newest level, at which a new cluster starts")
+    page.says("Level 12 came with 0.13.0")
+    assert "level 12" in one.type(page.step("coterie format"))
