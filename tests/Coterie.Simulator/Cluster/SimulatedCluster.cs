@@ -31,6 +31,7 @@ public sealed class SimulatedCluster
 
     private readonly bool _needsLogin;
     private int _last;
+    private TimeSpan? _commonOffset;
     private ClusterMetadata _newest = ClusterMetadata.Empty;
 
     public SimulatedCluster(ulong seed, SimulatedClusterOptions options)
@@ -103,6 +104,13 @@ public sealed class SimulatedCluster
     /// <summary>Makes <see cref="Newest"/> forget the epochs that a rollback has undone.</summary>
     public void ForgetNewest() => _newest = ClusterMetadata.Empty;
 
+    /// <summary>Gives all clocks one offset from the simulation's time, including those of nodes that join later.</summary>
+    public void SetClocks(TimeSpan offset)
+    {
+        _commonOffset = offset;
+        _nodes.ForEach(node => node.Machine.Clock.Offset = offset);
+    }
+
     /// <summary>Starts another node, which joins the cluster.</summary>
     /// <param name="gone">The node to replace, or null to add a node.</param>
     public SimulatedNode Join(SimulatedNode? gone = null)
@@ -122,6 +130,7 @@ public sealed class SimulatedCluster
             Program = ProgramOfNewNodes,
         };
         node.Disk.IsCold = _nodes[0].Disk.IsCold;
+        node.Machine.Clock.Offset = _commonOffset ?? node.Machine.Clock.Offset;
         _nodes.Add(node);
         node.Start();
         return node;

@@ -40,12 +40,9 @@ public sealed record LeaderDeleteRun : ClusterRun
         workload.Clients.Stop(TimeSpan.FromSeconds(30));
         cluster.AwaitServing(HealLimit);
         workload.InsertAll(HealLimit);
-        foreach (var node in cluster.Nodes)
-        {
-            // Advance every clock so that all tombstones are past their grace period.
-            node.Machine.Clock.Offset = TimeSpan.FromHours(3);
-        }
 
+        // Advance every clock so that all tombstones are past their grace period.
+        cluster.SetClocks(TimeSpan.FromHours(3));
         report.Wrong = AwaitSwept(cluster);
         workload.ReadBack(HealLimit);
         (report.Succeeded, report.Failed) = (workload.Clients.Succeeded, workload.Clients.Failed);

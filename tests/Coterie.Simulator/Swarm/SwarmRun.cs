@@ -136,7 +136,8 @@ public sealed record SwarmRun : ClusterRun
         workloads.ForEach(static workload => workload.Started.Stop());
         if (plan.Has(Layout.ClocksApart))
         {
-            CorrectClocks(cluster);
+            // The common time is ahead of the fastest clock, whose transactions would otherwise take minutes to become overdue.
+            cluster.SetClocks(2 * ClockOffsetMax);
         }
 
         cluster.AwaitServing(HealLimit);
@@ -206,18 +207,6 @@ public sealed record SwarmRun : ClusterRun
         BackupRestoreRun => 2,
         _ => 0,
     };
-
-    /// <summary>
-    /// Sets all clocks to the same time, ahead of the fastest clock. Transactions that were begun by that clock would otherwise
-    /// take minutes to become overdue.
-    /// </summary>
-    private static void CorrectClocks(SimulatedCluster cluster)
-    {
-        foreach (var node in cluster.Nodes)
-        {
-            node.Machine.Clock.Offset = 2 * ClockOffsetMax;
-        }
-    }
 
     /// <summary>The faults beside an operator's work. They are healed more often, because that work needs nodes that serve.</summary>
     private FaultPlan PassingFaultsOf(SimulatedCluster cluster, FaultPlan faults, SwarmPlan plan)
