@@ -30,6 +30,16 @@ public sealed class GuardTests
     }
 
     [Fact]
+    public void A_diff_selects_the_guards_on_its_new_lines()
+    {
+        var changed = new ChangedLines(
+            "+++ b/other.cs\n@@ -1 +1 @@\n+++ b/f.cs\n@@ -1,0 +2 @@ class C\n@@ -3 +3,0 @@\n@@ -5 +4,2 @@\n+++ /dev/null\n@@ -1,9 +0,0 @@");
+        var guards = BranchesOf(string.Concat(Enumerable.Repeat("if (a) return;\n", 6))).Where(static branch => branch.IsGuard);
+
+        Assert.Equal([2, 4, 5], guards.Where(changed.Contain).Select(static branch => branch.Line));
+    }
+
+    [Fact]
     public void A_journal_that_was_cut_off_keeps_its_whole_lines()
     {
         var path = Path.GetTempFileName();

@@ -12,6 +12,7 @@ internal sealed record GuardOptions
         coterie-guards mutate PATH...   disables each guard, and lists those that no test notices
           --tests NAMES    more tests than those of PATH's project, by the start of their full names, with commas
           --seconds S      try only so many CPU seconds of tests on one mutation (default: all tests in which its guard fires)
+          --since COMMIT   only the guards on lines that have changed since then
           --verbose        also list the mutations that were caught, and by which test
           --again          forget the results of earlier runs on these sources
 
@@ -27,6 +28,9 @@ internal sealed record GuardOptions
 
     /// <summary>The starts of the tests' full names.</summary>
     public IReadOnlyList<string> Tests { get; private init; } = [];
+
+    /// <summary>A commit, or null for all guards.</summary>
+    public string? Since { get; private init; }
 
     public string Seeds { get; private init; } = "1-20";
 
@@ -57,6 +61,7 @@ internal sealed record GuardOptions
         ["--seeds", var seeds, .. var rest] when !Mutates => (this with { Seeds = seeds }).With(rest),
         ["--tests", var names, .. var rest] when Mutates => (this with { Tests = [.. Tests, .. names.Split(',')] }).With(rest),
         ["--seconds", var number, .. var rest] when Mutates => (this with { Seconds = Positive(number) }).With(rest),
+        ["--since", var commit, .. var rest] when Mutates => (this with { Since = commit }).With(rest),
         ["--verbose", .. var rest] when Mutates => (this with { IsVerbose = true }).With(rest),
         ["--again", .. var rest] when Mutates => (this with { StartsAgain = true }).With(rest),
         ["--parallel", var number, .. var rest] => (this with { Parallel = Positive(number) }).With(rest),

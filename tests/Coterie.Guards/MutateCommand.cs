@@ -15,7 +15,8 @@ internal sealed class MutateCommand(GuardOptions options, ScratchCopy copy, Canc
     /// <returns>The exit status.</returns>
     public async Task<int> RunAsync()
     {
-        var guards = copy.BranchesIn(options.Paths).FindAll(static branch => branch.IsGuard);
+        var changed = options.Since is { } commit ? ScratchCopy.ChangedSince(commit) : null;
+        var guards = copy.BranchesIn(options.Paths).FindAll(branch => branch.IsGuard && (changed?.Contain(branch) ?? true));
         var reasons = new Reasons(File.ReadLines(Reasons.Path));
         var path = $"{ScratchCopy.Home}/{copy.Version}.jsonl";
         if (options.StartsAgain)

@@ -60,6 +60,10 @@ internal sealed class ScratchCopy
             ? throw new GuardsException($"{bad} has no conditions, or is in none of these projects: {string.Join(", ", Projects)}.")
             : [.. Branches.Where(branch => paths.Any(branch.IsIn))];
 
+    /// <summary>Returns the lines of the product's tracked files that differ from this commit.</summary>
+    public static ChangedLines ChangedSince(string commit) =>
+        new(Run("git", ".", "diff", "--unified=0", "--no-color", "--no-ext-diff", "--dst-prefix=b/", commit, "--", "src"));
+
     /// <summary>Builds a project of tests/, and returns the path of its assembly.</summary>
     public static string Build(string project)
     {
