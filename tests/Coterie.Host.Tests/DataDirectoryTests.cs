@@ -118,6 +118,17 @@ public sealed class DataDirectoryTests : IDisposable
     }
 
     [Fact]
+    public void A_first_start_that_was_killed_while_it_recorded_the_owner_can_be_repeated()
+    {
+        Directory.CreateDirectory(_path);
+        File.WriteAllText(Path.Combine(_path, "coterie.node.new"), "{");
+
+        using var directory = Open(Options());
+
+        Assert.False(File.Exists(Path.Combine(_path, "coterie.node.new")));
+    }
+
+    [Fact]
     public void A_damaged_owner_file_is_refused_by_name()
     {
         Open(Options()).Dispose();

@@ -37,7 +37,7 @@ internal sealed class DataDirectory : IDisposable
     /// <summary>The file names that may already exist in a data directory in which no node has started yet.</summary>
     private static readonly string[] HarmlessNames =
     [
-        LockName, PidName, OwnerName, "coterie.json", "coterie.log", "lost+found",
+        LockName, PidName, OwnerName, DurableFile.TemporaryOf(OwnerName), "coterie.json", "coterie.log", "lost+found",
         .. Enumerable.Range(2, MachineSettings.NodesMax - 1).Select(MachineSettings.NameOf),
     ];
 

@@ -39,11 +39,14 @@ public static partial class DurableFile
         }
     }
 
+    /// <summary>The file that a crash during <see cref="Write"/> can leave behind.</summary>
+    public static string TemporaryOf(string path) => path + ".new";
+
     /// <summary>Writes a file atomically. It is durable when this returns.</summary>
     /// <exception cref="IOException">It could not be written or synced.</exception>
     public static void Write(string path, ReadOnlySpan<byte> content)
     {
-        var temporary = path + ".new";
+        var temporary = TemporaryOf(path);
         File.WriteAllBytes(temporary, content);
         Sync(temporary);
         File.Move(temporary, path, overwrite: true);

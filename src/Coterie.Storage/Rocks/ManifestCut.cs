@@ -20,6 +20,8 @@ internal static class ManifestCut
         if (name == First && StoreCheck.Written(path) is null)
         {
             // The crash interrupted the store's creation, so RocksDB would miss its log. Without CURRENT, it creates the store again.
+            // It refuses that beside a log, even an empty one. Logs go first, so that another crash here leads to this branch again.
+            Array.ForEach(Directory.GetFiles(path, "*.log"), DurableFile.Delete);
             DurableFile.Delete(Path.Combine(path, StoreCheck.Current));
             return "";
         }
