@@ -64,6 +64,11 @@ public sealed class RowCacheTests
             await engine.CommitAsync(batch);
             cache.EndWrite(batch, isApplied: true);
             Array.ForEach(Enumerable.Range(0, Keys).ToArray(), key => Volatile.Write(ref durable[key], length));
+
+            // Keys are cached only between batches, where a busy machine may never run the readers.
+            var row = new PooledBuffer();
+            cache.Get([0], row, cachedOnly: false);
+            Assert.Equal(length, row.Length);
         }
 
         await ending.CancelAsync();
