@@ -127,7 +127,8 @@ internal sealed class NodeSickness(
 
     private string Throttle(TimeSpan pauseMax)
     {
-        victims.ForEach(victim => Starvation.Begin(victim.Machine.Process!, random, pauseMax, () => _hasEnded));
+        // A node that the operator gives up must stay silent, or its replacement would be refused.
+        victims.ForEach(victim => Starvation.Begin(victim.Machine.Process!, random, pauseMax, () => _hasEnded, () => victim.WasGivenUp));
         return $"runs for {Starvation.TimeSlice} between pauses of up to {pauseMax}";
     }
 

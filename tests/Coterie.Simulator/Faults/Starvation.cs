@@ -7,7 +7,9 @@ public static class Starvation
 {
     public static readonly TimeSpan TimeSlice = TimeSpan.FromMilliseconds(10);
 
-    public static void Begin(SimulatedProcess process, SeededRandom random, TimeSpan pauseMax, Func<bool> hasEnded)
+    /// <param name="isFrozen">Whether another fault has paused the process meanwhile, and needs it to stay paused.</param>
+    public static void Begin(
+        SimulatedProcess process, SeededRandom random, TimeSpan pauseMax, Func<bool> hasEnded, Func<bool>? isFrozen = null)
     {
         if (hasEnded())
         {
@@ -18,8 +20,11 @@ public static class Starvation
         process.Pause();
         network.After(random.Between(pauseMax / 2, pauseMax), () =>
         {
-            process.Resume();
-            network.After(TimeSlice, () => Begin(process, random, pauseMax, hasEnded));
+            if (isFrozen?.Invoke() != true)
+            {
+                process.Resume();
+                network.After(TimeSlice, () => Begin(process, random, pauseMax, hasEnded, isFrozen));
+            }
         });
     }
 }
