@@ -279,6 +279,23 @@ public sealed class ExchangeTests : IAsyncDisposable
         Assert.Equal(dryRun ? 1 : 3, _pair.Peer.Rows().Count);
     }
 
+    /// <summary>A move compares its tables and ranges one after another, so the waits would add up to many minutes.</summary>
+    [Theory]
+    [InlineData(false, 5_000)]
+    [InlineData(true, 100)]
+    public async Task A_range_move_waits_only_briefly_for_recent_writes(bool isMoving, int milliseconds)
+    {
+        await BothAsync([50]);
+        _pair.Settle();
+        await _pair.Local.WriteAsync((Key(1), Value(5, "recent")));
+        _pair.IsPeerJoining = isMoving;
+
+        await _pair.CompareAsync(cut: 2_000);
+
+        Assert.Equal(_pair.Local.Rows(), _pair.Peer.Rows());
+        Assert.Equal(TimeSpan.FromMilliseconds(milliseconds), _pair.Waited);
+    }
+
     [Fact]
     public async Task A_tombstone_from_before_the_cut_is_not_waited_for()
     {

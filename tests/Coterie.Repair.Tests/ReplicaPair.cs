@@ -21,8 +21,6 @@ internal sealed class ReplicaPair : IMetadataView, IMessenger, IAsyncDisposable
     private static readonly NodeId LocalId = new(new Guid(1, 0, 0, new byte[8]));
     private static readonly NodeId PeerId = new(new Guid(2, 0, 0, new byte[8]));
 
-    private TimeSpan _waited;
-
     public ReplicaPair()
     {
         ImmutableArray<ColumnSchema> columns = [new("k", ColumnKind.PartitionKey, NativeType.Int, 0, false, default)];
@@ -69,6 +67,12 @@ internal sealed class ReplicaPair : IMetadataView, IMessenger, IAsyncDisposable
     /// <summary>Called with the sender, verb and size of each reply.</summary>
     public Action<NodeId, Verb, int>? Answered { get; set; }
 
+    /// <summary>The time that exchanges have waited in all.</summary>
+    public TimeSpan Waited { get; private set; }
+
+    /// <summary>Whether the peer is becoming a replica of the rows.</summary>
+    public bool IsPeerJoining { get; set; }
+
     public int Requests { get; private set; }
 
     /// <summary>Bytes of the largest request or answer so far.</summary>
@@ -80,10 +84,14 @@ internal sealed class ReplicaPair : IMetadataView, IMessenger, IAsyncDisposable
     /// <param name="withRecent">Whether one of the replicas is new or has lost writes.</param>
     public Task CompareAsync(bool dryRun = false, long cut = 0, bool withRecent = false)
     {
-        var group = new ReplicaGroup([LocalId, PeerId], [new TokenSpan(Token.Minimum, new Token(long.MaxValue))]);
+        var group = new ReplicaGroup([LocalId, PeerId], [new TokenSpan(Token.Minimum, new Token(long.MaxValue))])
+        {
+            Joining = IsPeerJoining ? [PeerId] : [],
+        };
         var topic = new ExchangeTopic(TestRows.Table, group, LocalId, PeerId, cut, Horizon: 0, Incarnations: [0, 0], withRecent, dryRun);
         var requests = new ReplicaRequests(this, LocalId, TimeSpan.FromSeconds(30), Figures, CancellationToken.None);
-        return new Exchange(topic, requests, Figures, salt: 42, static () => Task.CompletedTask, new ExchangeClock(() => _waited, PassAsync)).RunAsync().WaitAsync(MaxWait);
+        var clock = new ExchangeClock(() => Waited, PassAsync);
+        return new Exchange(topic, requests, Figures, salt: 42, static () => Task.CompletedTask, clock).RunAsync().WaitAsync(MaxWait);
     }
 
     public MerkleInspection Inspect() =>
@@ -114,7 +122,7 @@ internal sealed class ReplicaPair : IMetadataView, IMessenger, IAsyncDisposable
 
     private async Task PassAsync(TimeSpan span)
     {
-        _waited += span;
+        Waited += span;
         await (Waiting?.Invoke() ?? Task.CompletedTask);
     }
 
