@@ -50,6 +50,17 @@ public sealed class FullCompactionTests : IAsyncDisposable
         Assert.False(IsOnDisk(old));
     }
 
+    [Fact]
+    public async Task A_snapshot_of_the_present_state_holds_nothing_up()
+    {
+        var old = await PutAsync(StorageArea.Data, 1);
+        await PutAsync(StorageArea.Data, 2);
+        using var snapshot = _engine.OpenSnapshot();
+
+        Assert.Null(await _engine.CompactAsync(Patience));
+        Assert.False(IsOnDisk(old));
+    }
+
     private async Task<byte[]> PutAsync(StorageArea area, int seed)
     {
         var (batch, value) = (new StorageBatch(), new byte[200]);

@@ -102,6 +102,18 @@ public sealed class StorageWriterTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task An_empty_queue_accepts_a_write_that_is_larger_than_its_limit()
+    {
+        var large = new Write(5_000);
+        Assert.True(_writer.TryEnqueue(large));
+        await _engine.CommitBegunAsync();
+        _engine.End(null);
+
+        Assert.Equal(WriteResult.Durable, await large.Result);
+        await _writer.StopAsync();
+    }
+
+    [Fact]
     public async Task The_queue_is_bounded_in_writes_and_bytes_and_refusals_are_counted()
     {
         var first = Enqueue();

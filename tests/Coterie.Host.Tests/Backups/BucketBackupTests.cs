@@ -161,6 +161,50 @@ public sealed class BucketBackupTests : IDisposable
     }
 
     [Fact]
+    public async Task A_reader_is_refused_wherever_a_deleter_that_has_seen_no_reader_goes_on()
+    {
+        for (var step = 0; step < 8; step++)
+        {
+            using var rig = new BackupRig();
+            await rig.BackUpAsync("a", 1, 1);
+            var resumed = new TaskCompletionSource();
+            rig.Bucket.Before = (verb, key) => verb == "delete" && key == BackupLayout.Manifest("a") ? resumed.Task : Task.CompletedTask;
+            var deleting = rig.Pins.TryDeleteAsync(rig.Catalog, "a", Cancel);
+            await Until.TrueAsync("the backup is marked", async () => await rig.Catalog.FindAsync("a", Cancel) is { Complete: false });
+
+            var left = step;
+            rig.Bucket.Before = (_, _) => left-- == 0 ? ResumeAsync() : Task.CompletedTask;
+            await Assert.ThrowsAsync<BackupException>(() => rig.Pins.PinAsync(rig.Catalog, "a", reader: null, Cancel));
+            left = -1;
+            Assert.True(await ResumeAsync());
+
+            Task<bool> ResumeAsync()
+            {
+                resumed.TrySetResult();
+                return deleting;
+            }
+        }
+    }
+
+    [Fact]
+    public async Task A_deleter_that_gives_way_leaves_an_unusable_backup_unusable()
+    {
+        await _rig.BackUpAsync("a", 1, 1);
+        var pin = await _rig.Pins.PinAsync(_rig.Catalog, "a", reader: null, Cancel);
+        var marker = _rig.Bucket.Objects.Single(static one => one.Key.StartsWith(BackupLayout.Locks("a"), StringComparison.Ordinal));
+        await pin!.DisposeAsync();
+        var backup = (await _rig.Catalog.FindAsync("a", Cancel))!;
+        await _rig.Catalog.SetUnusableAsync(backup, isUnusable: true, Cancel);
+
+        // The reader's marker appears between the deleter's two looks.
+        _rig.Bucket.Before = (verb, key) => Task.FromResult(
+            verb == "put" && key == BackupLayout.UnusableMark(backup) && _rig.Bucket.Objects.TryAdd(marker.Key, marker.Value));
+
+        Assert.False(await _rig.Pins.TryDeleteAsync(_rig.Catalog, "a", Cancel));
+        Assert.False((await _rig.Catalog.FindAsync("a", Cancel))!.Complete);
+    }
+
+    [Fact]
     public async Task A_backup_can_be_read_while_it_is_listed_as_complete_wherever_its_deleter_has_died()
     {
         var outcomes = new HashSet<bool>();

@@ -115,6 +115,32 @@ public sealed class ScheduleRulesTests
         Assert.Equal("whole", known.LastScheduled!.Name);
     }
 
+    [Theory]
+    [InlineData(false, "older")]
+    [InlineData(true, "newest")]
+    public async Task A_deleted_last_backup_gives_way_to_the_latest_complete_one_of_its_cluster(bool endsMeanwhile, string expected)
+    {
+        using var rig = new BackupRig();
+        var known = new KnownBackups(BackupOptions.Default with { To = rig.Bucket.Address }, rig.Time);
+        await rig.Catalog.CommitAsync(Manifest("older", Start), CancellationToken.None);
+        await rig.Catalog.CommitAsync(Manifest("incomplete", Start.AddHours(1), complete: false), CancellationToken.None);
+        await rig.Catalog.CommitAsync(Manifest("foreign", Start.AddHours(2)) with { Cluster = "other" }, CancellationToken.None);
+        known.Committed(rig.Bucket.Address, Manifest("deleted", Start.AddHours(3)));
+        rig.Bucket.Before = (verb, _) =>
+        {
+            if (endsMeanwhile && verb == "list")
+            {
+                known.Committed(rig.Bucket.Address, Manifest("newest", Start.AddHours(4)));
+            }
+
+            return Task.CompletedTask;
+        };
+
+        await known.CheckLastAsync(_ => rig.Catalog, CancellationToken.None);
+
+        Assert.Equal(expected, known.Last);
+    }
+
     private static async Task ListAsync(KnownBackups known, BackupRig rig) =>
         await known.ListAsync(rig.Catalog, ClusterId, rig.NodeId, CancellationToken.None);
 

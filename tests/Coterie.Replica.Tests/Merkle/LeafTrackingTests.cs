@@ -133,6 +133,22 @@ public sealed class LeafTrackingTests
         Assert.False(sweep.WasUnchanged);
     }
 
+    /// <summary>A stale hash could equal that of a replica which lacks the writes.</summary>
+    [Fact]
+    public async Task An_update_that_finds_the_read_pool_full_reports_that_and_is_continued_later()
+    {
+        await using var replica = await HashedAsync();
+        await OverwriteAsync(replica, Enumerable.Range(0, 200), timestamp: 2);
+        replica.Pool.PoolIsFull = true;
+
+        // The first update takes the written keys, and the second finds them left over.
+        Assert.Null(await replica.Hasher.TryUpdateAsync(static () => [], budget: 0));
+        Assert.Null(await replica.Hasher.TryUpdateAsync(static () => [], budget: 0));
+
+        replica.Pool.PoolIsFull = false;
+        AssertHashIsTrue(replica);
+    }
+
     [Fact]
     public async Task A_write_that_a_full_disk_refused_changes_no_hash()
     {

@@ -47,7 +47,8 @@ internal sealed class TreeFixture : IMetadataView, IAsyncDisposable
         _writer = new StorageWriter(Engine, new StorageWriterOptions(), NullLogger<StorageWriter>.Instance, Leaves);
         _writer.Start();
         _tables = new LiveTables(this);
-        Hasher = new LeafHasher(Engine, _writer, Leaves, _tables, Time, Counters, NullLogger<LeafHasher>.Instance);
+        Pool = new Deletes.WatchedEngine(Engine);
+        Hasher = new LeafHasher(Pool, _writer, Leaves, _tables, Time, Counters, NullLogger<LeafHasher>.Instance);
         _trees = new MerkleHandler(
             Engine, Leaves, Hasher, _tables, Time, new ClientsFirst(Time, () => Served()), Counters, NullLogger<MerkleHandler>.Instance)
         {
@@ -85,6 +86,9 @@ internal sealed class TreeFixture : IMetadataView, IAsyncDisposable
     public FakeTimeProvider Time { get; } = new();
 
     public MemoryEngine Engine { get; }
+
+    /// <summary>The engine as <see cref="Hasher"/> uses it.</summary>
+    public Deletes.WatchedEngine Pool { get; }
 
     public MerkleLeaves Leaves { get; }
 

@@ -99,6 +99,59 @@ public sealed class GroupMemberTests
     }
 
     [Fact]
+    public async Task A_log_is_not_dropped_while_applied_entries_are_missing_from_it_on_disk()
+    {
+        var group = new TestGroup(3);
+        var leader = group.Elect();
+        group.Tick(5);
+        var behind = Enumerable.Range(0, 3).Select(index => group[index]).First(member => !ReferenceEquals(member, leader));
+        behind.RefusesLog = true;
+        leader.Write(First);
+        group.Settle();
+        leader.Write(Second);
+        group.Tick(3);
+        Assert.True(behind.Rows > 0, "nothing was applied before it was in the log");
+
+        var dropping = behind.Member.TryDropLogAsync(1);
+        group.Settle();
+
+        Assert.False(await dropping);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_member_that_is_overloaded_or_stopped_refuses_at_once_to_drop_its_log(bool isStopped)
+    {
+        var group = new TestGroup(1);
+        var alone = group.Elect();
+        alone.Write(First);
+        group.Tick(3);
+        alone.IsOverloaded = !isStopped;
+        await (isStopped ? alone.Member.DisposeAsync() : default);
+
+        var dropping = alone.Member.TryDropLogAsync(long.MaxValue);
+
+        Assert.True(dropping.IsCompleted);
+        Assert.False(await dropping);
+    }
+
+    /// <summary>A member that was away can then catch up without fetching all rows.</summary>
+    [Fact]
+    public void A_small_log_is_kept_whole()
+    {
+        var group = new TestGroup(1);
+        var alone = group.Elect();
+        for (var i = 0; i < 20; i++)
+        {
+            alone.Write(First);
+            group.Tick(2);
+        }
+
+        Assert.InRange(alone.Status.LogBytes, 20 * First.Length, long.MaxValue);
+    }
+
+    [Fact]
     public void A_message_with_a_member_id_other_than_the_senders_is_rejected()
     {
         var group = new TestGroup(3);

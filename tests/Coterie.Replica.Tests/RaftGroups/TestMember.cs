@@ -66,6 +66,9 @@ internal sealed class TestMember : IMetadataView, IStorageWriter, IReplyChannel,
     /// <summary>Whether the disk rejects log writes only.</summary>
     public bool RefusesLog { get; set; }
 
+    /// <summary>Whether the writer's queue rejects all writes.</summary>
+    public bool IsOverloaded { get; set; }
+
     public GroupStatus Status => Member.Status;
 
     /// <summary>The number of row keys stored locally.</summary>
@@ -158,6 +161,11 @@ internal sealed class TestMember : IMetadataView, IStorageWriter, IReplyChannel,
 
     bool IStorageWriter.TryEnqueue(IPendingWrite write)
     {
+        if (IsOverloaded)
+        {
+            return false;
+        }
+
         _owner.Do(() =>
         {
             _batch.Clear();

@@ -17,15 +17,7 @@ public sealed class JoiningTargetTests
     [InlineData(5)]
     public void A_hint_for_a_joining_replica_also_goes_to_a_current_one_that_is_alive(int dead) => Script.Run(TwoDatacenters, script =>
     {
-        var cluster = script.Cluster;
-        script.Must(
-            "CREATE KEYSPACE k WITH replication = {'class': 'NetworkTopologyStrategy', 'dc2': 3}", "CREATE TABLE k.t (p int PRIMARY KEY)");
-        var joining = cluster.JoinIn("dc2");
-        script.Await(() => cluster.Nodes[0].LastMetadata.Ring.Change is not null);
-        joining.Disk.NoSpace = true;
-        script.Must([.. Enumerable.Range(0, 40).Select(static row => $"INSERT INTO k.t (p) VALUES ({row})")]);
-        script.Await(HasHints);
-
+        var (cluster, joining) = (script.Cluster, JoinWithHints(script));
         var replays = 0;
         script.Reconnect(target => new FrameTampering((verb, header, body) =>
         {
@@ -34,12 +26,41 @@ public sealed class JoiningTargetTests
         }));
         cluster.Nodes[dead].Kill();
         joining.Disk.NoSpace = false;
-        script.Await(() => !HasHints());
+        script.Await(() => !HasHints(cluster, joining));
 
         Assert.NotNull(cluster.Newest.Ring.Change);
         Assert.InRange(replays, 1, int.MaxValue);
-
-        // The dead node can have hints too, for writes that were in flight.
-        bool HasHints() => cluster.Nodes[0].Node!.HintsWaiting.Any(hints => hints.Target == joining.Node!.Id);
     });
+
+    [Fact]
+    public void A_hint_for_a_joining_replica_stays_until_a_current_one_has_taken_it() => Script.Run(TwoDatacenters, script =>
+    {
+        var (cluster, joining) = (script.Cluster, JoinWithHints(script));
+        var current = cluster.Nodes.Where(node => node.Datacenter == "dc2" && node != joining).ToList();
+        current.ForEach(static node => node.Kill());
+        joining.Disk.NoSpace = false;
+        script.Wait(40);
+        Assert.True(HasHints(cluster, joining));
+
+        current.ForEach(static node => node.Start());
+        script.Await(() => !HasHints(cluster, joining));
+    });
+
+    /// <summary>Returns a joining node whose disk is full, so that the first node has hints for it.</summary>
+    private static SimulatedNode JoinWithHints(Script script)
+    {
+        var cluster = script.Cluster;
+        script.Must(
+            "CREATE KEYSPACE k WITH replication = {'class': 'NetworkTopologyStrategy', 'dc2': 3}", "CREATE TABLE k.t (p int PRIMARY KEY)");
+        var joining = cluster.JoinIn("dc2");
+        script.Await(() => cluster.Nodes[0].LastMetadata.Ring.Change is not null);
+        joining.Disk.NoSpace = true;
+        script.Must([.. Enumerable.Range(0, 40).Select(static row => $"INSERT INTO k.t (p) VALUES ({row})")]);
+        script.Await(() => HasHints(cluster, joining));
+        return joining;
+    }
+
+    /// <summary>A dead node can have hints too, for writes that were in flight.</summary>
+    private static bool HasHints(SimulatedCluster cluster, SimulatedNode target) =>
+        cluster.Nodes[0].Node!.HintsWaiting.Any(hints => hints.Target == target.Node!.Id);
 }

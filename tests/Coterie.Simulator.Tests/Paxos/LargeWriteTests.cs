@@ -34,4 +34,17 @@ public sealed class LargeWriteTests
             Assert.Equal([writes], script.Longs("SELECT newest FROM k.t_feed_shards"));
             Assert.All(script.Cluster.Nodes, node => Assert.InRange(node.Node!.WriterCounts.SyncedBytes / Bytes / writes, 1, Copies));
         });
+
+
+    [Fact]
+    public void A_write_succeeds_although_every_sync_takes_longer_than_the_fast_round_may() => Script.Run(new(), script =>
+    {
+        script.Must($"CREATE KEYSPACE k WITH replication = {Replication.Three}", "CREATE TABLE k.t (p int PRIMARY KEY)");
+        foreach (var node in script.Cluster.Nodes)
+        {
+            node.SlowDisk.SyncDelay = TimeSpan.FromMilliseconds(300);
+        }
+
+        script.Must("INSERT INTO k.t (p) VALUES (1) IF NOT EXISTS");
+    });
 }
