@@ -90,7 +90,10 @@ public sealed class Admission(MetadataService metadata, MemberSearch search, ILo
     private async Task AnswerAsync(NodeInfo node, string replaced, string beside, ReplyTo reply)
     {
         var listed = beside.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
-        var neighbour = listed.Select(metadata.Current.MemberNamed).FirstOrDefault(static member => member is not null);
+
+        // A member that has lost its disk keeps its machine, even if the node that it once joined beside has left.
+        var neighbour = metadata.Current.Nodes.GetValueOrDefault(node.Id)
+            ?? listed.Select(metadata.Current.MemberNamed).FirstOrDefault(static member => member is not null);
         node = node with { Machine = neighbour?.Machine ?? node.Id };
         node = metadata.Current.FormatLevel < MemberName.Since ? node with { Name = null } : node;
         string? problem;

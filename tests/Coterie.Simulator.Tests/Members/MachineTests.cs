@@ -75,6 +75,23 @@ public sealed class MachineTests
     });
 
     [Fact]
+    public void A_member_is_refilled_although_the_node_that_it_joined_beside_has_left() =>
+        Script.Run(new() { NodesPerMachine = 2 }, script =>
+    {
+        var machine = script.Cluster.SharingWith(script.Cluster.Nodes[2]);
+        var (first, second) = (machine[0], machine[1]);
+        Fill(script);
+        Assert.True(script.Cluster.Leave(first));
+        Assert.True(script.Cluster.Simulation.RunUntil(() => !script.Cluster.Nodes.Contains(first), MoveLimit));
+
+        second.LoseStore();
+        second.Start();
+
+        script.Await(() => second is { StoresLost: 1, IsWhole: true });
+        AssertApart(script);
+    });
+
+    [Fact]
     public void The_last_node_of_a_machine_stays_while_its_copy_would_have_to_share_one() =>
         Script.Run(new() { NodesPerMachine = 2 }, script =>
     {
