@@ -26,6 +26,9 @@ public sealed partial class DotNetClients(SimulatedCluster cluster, ClientKind k
 {
     private readonly Dictionary<SimulatedProcess, CoterieClient> _clients = [];
 
+    /// <summary>A process that restarts continues its machine's random numbers. Otherwise it would repeat the ids of its writes.</summary>
+    private readonly Dictionary<string, SeededRandom> _randoms = [];
+
     /// <summary>Further settings of each client's connection string.</summary>
     public string Settings { get; init; } = "";
 
@@ -65,9 +68,10 @@ public sealed partial class DotNetClients(SimulatedCluster cluster, ClientKind k
             var options = CoterieClientOptions.Parse(
                 $"Contact Points={string.Join(',', cluster.CqlAddresses.Take(3))};Connection Timeout=1;{Settings}");
             (options.Logging, options.Keyspace) = (new Situations(cluster.Probes), keyspace);
+            _randoms.TryAdd(process.Name, cluster.Simulation.RandomStream($"client {process.Name}"));
             _clients[process] = client = new CoterieClient(options, new ClientEnvironment(
                 process.Time,
-                cluster.Simulation.RandomStream($"client {process.Name}"),
+                _randoms[process.Name],
                 async (address, cancel) => new ConnectionStream(await process.Network.ConnectAsync(new IPEndPoint(process.Address, 0), address, cancel))));
         }
 
