@@ -22,8 +22,8 @@ internal static class GuideIndex
         ("Look up a command or a setting", ["commands", "configuration", "guide/shell", "guide/console", "metrics", "limits"]),
         ("Know what is guaranteed",
             [
-                "consistency", "guide/carts", "guide/events", "guide/feed", "guide/regions", "guide/leader-or-leaderless",
-                "quorum-mathematics",
+                "consistency", "how-it-is-tested", "guide/carts", "guide/events", "guide/feed", "guide/regions",
+                "guide/leader-or-leaderless", "quorum-mathematics",
             ]),
         ("Bring an application", ["guide/tables", "compatibility", "guide/migrate", "guide/dynamodb", "guide/partiql"]),
         ("Use it from .NET", ["guide/dotnet", "guide/testing", "guide/aspire", "guide/dotnet-software"]),
