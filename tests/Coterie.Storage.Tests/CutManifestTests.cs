@@ -72,16 +72,21 @@ public sealed class CutManifestTests
         }
     }
 
-    /// <summary>A kill while RocksDB creates a store leaves a manifest, and perhaps an empty log.</summary>
+    /// <summary>A kill while RocksDB creates a store leaves a manifest, and perhaps an empty log. 0.12.0 then removed CURRENT.</summary>
     [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task A_half_created_store_is_recreated(bool hasLog)
+    [InlineData(true, false)]
+    [InlineData(true, true)]
+    [InlineData(false, true)]
+    public async Task A_half_created_store_is_recreated(bool hasCurrent, bool hasLog)
     {
         await using var home = new TemporaryStore();
         Directory.CreateDirectory(home.Path);
-        await File.WriteAllTextAsync(Path.Combine(home.Path, "CURRENT"), "MANIFEST-000001\n", TestContext.Current.CancellationToken);
         await File.WriteAllBytesAsync(Path.Combine(home.Path, "MANIFEST-000001"), FirstManifest, TestContext.Current.CancellationToken);
+        if (hasCurrent)
+        {
+            await File.WriteAllTextAsync(Path.Combine(home.Path, "CURRENT"), "MANIFEST-000001\n", TestContext.Current.CancellationToken);
+        }
+
         if (hasLog)
         {
             await File.WriteAllBytesAsync(Path.Combine(home.Path, "000004.log"), [], TestContext.Current.CancellationToken);

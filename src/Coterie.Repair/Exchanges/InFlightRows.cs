@@ -49,7 +49,7 @@ internal sealed class InFlightRows(
     /// <summary>Waits until the tracked writes arrive or time out, then stops tracking them. Returns the keys that each side lacks, in order.</summary>
     public async Task<(IReadOnlyList<byte[]> PeerLacks, IReadOnlyList<byte[]> LocalLacks)> SettleAsync()
     {
-        // A move runs its comparisons one after another, so their waits add up. It rather sends a row that would still have arrived.
+        // A move runs its comparisons one after another, so their waits add up. Sending a row that is still in flight costs less.
         foreach (var look in topic.Group.IsMoving ? CheckDelays[..1] : CheckDelays)
         {
             if (_held.Count == 0)

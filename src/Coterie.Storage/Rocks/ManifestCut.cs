@@ -17,10 +17,13 @@ internal static class ManifestCut
     internal static string Apply(string path)
     {
         var name = NameIn(path);
-        if (name == First && StoreCheck.Written(path) is null)
+
+        // Earlier versions deleted only CURRENT here, which leaves the first manifest without a name.
+        var isFirst = name == First || (name.Length == 0 && File.Exists(Path.Combine(path, First)));
+        if (isFirst && StoreCheck.Written(path) is null)
         {
             // The crash interrupted the store's creation, so RocksDB would miss its log. Without CURRENT, it creates the store again.
-            // It refuses that beside a log, even an empty one. Logs go first, so that another crash here leads to this branch again.
+            // It does not create one in a directory that has a log, even an empty one.
             Array.ForEach(Directory.GetFiles(path, "*.log"), DurableFile.Delete);
             DurableFile.Delete(Path.Combine(path, StoreCheck.Current));
             return "";
