@@ -116,7 +116,7 @@ public sealed class CartTests(Database database) : IAsyncLifetime
         Assert.Equal("", await ContentsAsync());
     }
 
-    /// <summary>The example of docs/guide/carts.md.</summary>
+    /// <summary>The example of docs/guide/carts/siblings.md.</summary>
     [Fact]
     public async Task Concurrent_versions_of_a_value_are_kept_as_siblings_until_one_replaces_both()
     {

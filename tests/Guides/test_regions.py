@@ -93,6 +93,6 @@ def test_routing_clients_to_a_region_without_a_majority(site, page):
     page.says("Requests at local levels work everywhere")
     shop.insert(alone, {100}, level="LOCAL_QUORUM")
     assert shop.ids(alone, level="LOCAL_QUORUM") == ORDERS | {100}
-    page.says("answers `CREATE … IF NOT EXISTS` and logins from what it knows")
+    page.says("answers `CREATE … IF NOT EXISTS`")
     alone.type("CREATE TABLE IF NOT EXISTS shop.orders (id int PRIMARY KEY)")
     assert "Unavailable" in alone.type("CREATE TABLE shop.returns (id int PRIMARY KEY)", status=1)

@@ -76,9 +76,11 @@ def test_using_the_admin_address_with_a_role(site, page):
     assert "ready" in one.type(page.step("coterie status"), answer="for ann\n")
     assert '"shop"' in one.type(page.step("curl"), answer="for ann\n")
 
+    # Anyone on the machine may read the state, so only a request that needs a role shows that the password is checked.
     page.says("because keys are data | superusers |")
     backup = f"coterie backup --to {site.localize('/mnt/backups/manual')} --user "
     assert not one.tries(backup + "ann", answer="for ann\n")
+    assert not one.tries(backup + "root", answer="a guess\n")
     assert one.tries(backup + "root", answer="a secret\n")
 
 
@@ -111,6 +113,16 @@ def test_letting_a_role_create_tables(site, page):
     shop.create_items(app, "carts")
     assert app.scan(TableName="carts", ConsistentRead=True)["Items"] == [shop.ITEM]
     app.delete_table(TableName="carts")
+
+
+@pytest.mark.follows("commands.md")
+def test_reaching_any_of_several_nodes(site, page):
+    [two] = site.cluster(1, first=2, **PASSWORDS)
+    create_root(two)
+
+    # The admin address has TLS only beyond loopback, so the authority is left out.
+    page.says("Of several, the first that answers is used")
+    assert "ready" in two.type(page.step("--contact").replace(" --authority authority.pem", ""), answer="a secret\n")
 
 
 @pytest.mark.follows("security/tls.md")
@@ -171,6 +183,6 @@ def test_renewing_and_revoking_certificates(site, page):
     assert one.tries(as_user + retired)
 
     one.type(page.step("cert revoke"))
-    page.says("is refused within a second of the copy, with no restart")
+    page.says("with no restart")
     until("the revoked certificate is refused", lambda: not one.tries(as_user + retired))
     assert one.tries(as_user + "ann")

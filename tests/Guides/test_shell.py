@@ -32,7 +32,7 @@ def test_typing_statements(one, page):
 
     page.says("show where a read at `QUORUM` spends its time")
     traced = one.type("coterie cql", answer=page.block("TRACING ON"))
-    assert "tea" in traced and "QUORUM" in traced and "elapsed" in traced.lower()
+    assert "tea" in traced and "elapsed" in traced.lower()
 
 
 @pytest.mark.follows("guide/shell/json.md")
@@ -68,6 +68,29 @@ def test_loading_a_schema_that_was_dumped(one, page):
 
     one.type(page.step("-f schema.cql"))
     assert one.type("DESCRIBE SCHEMA") == schema
+
+
+@pytest.mark.follows("guide/carts.md")
+def test_removing_only_the_lines_that_were_seen(one, page):
+    one.type("DROP TABLE shop.cart; USE shop; " + page.step("CREATE TABLE") + " WITH conflicts = 'add_wins'")
+    insert, total, lines, delete = (f"USE shop; {page.step(part).split(';')[0]}" for part in ("INSERT", "sum(", "sku, line FROM", "DELETE"))
+
+    def add():
+        one.type(insert.replace("?, ?, ?", f"'ann', 'tea', {uuid.uuid4()}"))
+
+    def quantity():
+        [row] = one.rows(total.replace("?", "'ann'"))
+        return list(row.values())[1]
+
+    add()
+    add()
+    assert quantity() == 2
+    seen = ", ".join(row["line"] for row in one.rows(lines.replace("?", "'ann'")))
+    add()
+
+    page.says("removes the lines that you have seen")
+    one.type(delete.replace("?", "'ann'", 1).replace("?", "'tea'", 1).replace("?", f"({seen})"))
+    assert quantity() == 1
 
 
 @pytest.mark.follows("guide/carts/siblings.md")

@@ -1,5 +1,7 @@
 """The commands that ask how a cluster is, or would be with another setting."""
 
+import re
+
 import pytest
 import shop
 from machines import start, until
@@ -29,6 +31,19 @@ def test_finding_an_outage(site, page):
         assert site.localize(line) in status
 
     page.skip("feed_leases", because="it needs a feed processor, which is a .NET program")
+
+
+@pytest.mark.follows("consistency.md")
+def test_reading_a_write_while_one_node_is_down(site, page):
+    one, two, three = site.cluster(3)
+    one.type("coterie cql", answer=page.block("CREATE KEYSPACE"))
+    shop.lose([one, two], three)
+
+    page.says("A read then sees every acknowledged write, and one node can be down")
+    assert "Oslo" in one.type("coterie cql", answer=page.block("CONSISTENCY QUORUM"))
+    start(three)
+    shop.lose([two, three], one)
+    assert three.rows("SELECT city FROM shop.profiles WHERE id = 'ann'", "QUORUM") == [{"city": "Oslo"}]
 
 
 @pytest.mark.follows("consistency/node-down.md")
@@ -92,4 +107,5 @@ def test_calculating_overlapping_quorums(site, page, _):
 @pytest.mark.follows("quorum-mathematics/latency.md")
 def test_calculating_stale_reads(site, page):
     output = site.machine("10.0.0.1").type(page.step("quorum --n"))
-    assert "lnkd-disk" in output and ": strong" not in output
+    page.says("is 0.44 in both")
+    assert float(re.search(r"seen at once by ([\d.]+) %", output)[1]) == pytest.approx(44, abs=1)
