@@ -56,6 +56,29 @@ public sealed class LeafTrackingTests
         AssertHashIsTrue(replica);
     }
 
+    /// <summary>Leaves are handed out once, so none may be left unread.</summary>
+    [Fact]
+    public async Task An_update_reads_its_leaves_although_a_later_one_has_applied_its_keys()
+    {
+        await using var replica = await HashedAsync();
+        await OverwriteAsync(replica, Enumerable.Range(0, 500), timestamp: 2);
+        var served = 0;
+        var busy = new ClientsFirst(replica.Time, () =>
+        {
+            replica.Time.Advance(TimeSpan.FromMilliseconds(1));
+            return ++served;
+        });
+        var paused = replica.Hasher.TryUpdateAsync(static () => [], budget: 0, busy);
+        await OverwriteAsync(replica, [7], timestamp: 3);
+
+        var applying = replica.Hasher.TryUpdateAsync(static () => [], budget: 0);
+        var reading = replica.Hasher.TryUpdateAsync(() => [LeafOf(replica, 7)], long.MaxValue);
+        replica.Time.Advance(TimeSpan.FromMilliseconds(10));
+        await Task.WhenAll(paused, applying, reading).WaitAsync(TimeSpan.FromMinutes(1), TestContext.Current.CancellationToken);
+
+        Assert.Equal(1, (await reading)?.Tried);
+    }
+
     [Fact]
     public async Task After_a_crash_only_leaves_with_unsaved_hashes_are_read()
     {
