@@ -61,10 +61,12 @@ public sealed class MemberMistakeTests
 
     [Fact]
     public void Replicas_that_leave_before_the_new_ones_have_all_data_are_found() =>
-        MustBeFound(Lagging, MemberMistakes.EveryoneIsReady, 5);
+        MustBeFound(Lagging with { Faults = Lagging.Faults with { SlowDisk = 8 } }, MemberMistakes.EveryoneIsReady, 5);
 
     [Fact]
-    public void A_last_comparison_that_is_left_out_is_found() => MustBeFound(Lagging, MemberMistakes.OnceReadyIsReady, 10);
+    public void A_last_comparison_that_is_left_out_is_found() =>
+        (Lagging with { Cluster = Lagging.Cluster with { Tampering = MemberMistakes.LastComparisonIsLeftOut } })
+            .MustBeFound(Lagging, 10, Gone, Older);
 
     [Fact]
     public void A_new_replica_that_does_not_report_missing_rows_is_found() =>

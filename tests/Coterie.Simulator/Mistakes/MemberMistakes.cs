@@ -1,7 +1,6 @@
 using System.Buffers;
 using Coterie.Cluster.Ring.Moves;
 using Coterie.Cluster.Transport;
-using Coterie.Model.Ids;
 using Coterie.Model.Messages;
 using Coterie.Model.Metadata.Ring;
 using Coterie.Model.Reads;
@@ -39,23 +38,15 @@ public static class MemberMistakes
     /// <summary>A new replica always reports that it has all data, so the old replicas leave too early.</summary>
     public static FrameTampering EveryoneIsReady() => Progress(static progress => progress with { Unready = 0 });
 
-    /// <summary>A replica that was ready for one step of a range move counts as ready for the next, and so skips its final repair exchange.</summary>
-    public static FrameTampering OnceReadyIsReady()
+    /// <summary>In the joint step, no repair exchange can begin, and new replicas count as ready without their final one.</summary>
+    public static FrameTampering LastComparisonIsLeftOut(SimulatedNode server) => new((verb, header, body) => verb switch
     {
-        var last = Epoch.Zero;
-        return Progress(progress =>
-        {
-            if (progress.Unready == 0)
-            {
-                last = progress.Ring;
-                return progress;
-            }
-
-            var wasReady = last > Epoch.Zero && progress.Ring > last;
-            last = Epoch.Zero;
-            return wasReady ? progress with { Unready = 0 } : progress;
-        });
-    }
+        _ when header is not { Kind: PeerFrameKind.Reply, Code: (byte)ReplyStatus.Ok } => (header, body),
+        _ when server.Node?.Metadata.Ring.Change?.Step != RingStep.Joint => (header, body),
+        Verb.TreeBegin => (header with { Code = (byte)ReplyStatus.Overloaded }, []),
+        Verb.RingProgress => (header, (RingProgress.Read(body) with { Unready = 0 }).ToBytes()),
+        _ => (header, body),
+    });
 
     /// <summary>In the joint step, a write reaches only the old replicas, but the joining node counts as having acknowledged it.</summary>
     public static FrameTampering OneSideCounts(SimulatedNode server)
