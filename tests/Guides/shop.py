@@ -24,6 +24,12 @@ def ids(machine: Machine, table: str = "shop.orders", level: str = "ALL") -> set
     return {row["id"] for row in machine.rows(f"SELECT id FROM {table}", level)}
 
 
+def create_root(machine: Machine, step: str = "coterie role create root --data /var/lib/coterie") -> None:
+    """Creates the first role, as which later statements run."""
+    machine.type(step, answer="a secret\n")
+    machine.log_in("root", "a secret")
+
+
 def create_cart(machine: Machine) -> None:
     """The table of the README's tour, with one copy."""
     machine.type(

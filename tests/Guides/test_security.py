@@ -16,16 +16,11 @@ PASSWORDS = {"Authentication": {"Enabled": True}}
 TLS_FILES = {"Certificate": "/etc/coterie/10.0.0.1.pem", "Key": "/etc/coterie/10.0.0.1.key", "Authorities": "/etc/coterie/authority.pem"}
 
 
-def create_root(machine, step="coterie role create root --data /var/lib/coterie"):
-    machine.type(step, answer="a secret\n")
-    machine.log_in("root", "a secret")
-
-
 def with_access_keys(site, key_file_step="coterie access-key key-file /etc/coterie/key-file"):
     one = site.machine("10.0.0.1", **ALONE, **PASSWORDS, **shop.with_dynamodb(KeyFile="/etc/coterie/key-file"))
     one.type(key_file_step)
     start(one)
-    create_root(one)
+    shop.create_root(one)
     one.type("CREATE ROLE app WITH PASSWORD = 'change me' AND LOGIN = true")
     return one
 
@@ -48,7 +43,7 @@ def test_creating_roles_and_resetting_a_password(site, page):
     page.says("There is no default password")
     assert not one.tries("coterie cql --user cassandra -e 'LIST ROLES'", answer="cassandra\n")
 
-    create_root(one, page.step("role create"))
+    shop.create_root(one, page.step("role create"))
     shop.create(one, "'dc1': 1")
     for part in ("CREATE ROLE", "GRANT", "ALTER ROLE"):
         one.type(page.step(part))
@@ -70,7 +65,7 @@ def test_creating_roles_and_resetting_a_password(site, page):
 @pytest.mark.follows("security/admin.md")
 def test_using_the_admin_address_with_a_role(site, page):
     [one] = site.cluster(1, **PASSWORDS)
-    create_root(one)
+    shop.create_root(one)
     one.type("CREATE ROLE ann WITH PASSWORD = 'for ann' AND LOGIN = true")
 
     assert "ready" in one.type(page.step("coterie status"), answer="for ann\n")
@@ -118,7 +113,7 @@ def test_letting_a_role_create_tables(site, page):
 @pytest.mark.follows("commands.md")
 def test_reaching_any_of_several_nodes(site, page):
     [two] = site.cluster(1, first=2, **PASSWORDS)
-    create_root(two)
+    shop.create_root(two)
 
     # The admin address has TLS only beyond loopback, so the authority is left out.
     page.says("Of several, the first that answers is used")

@@ -72,6 +72,7 @@ def test_loading_a_schema_that_was_dumped(one, page):
 
 @pytest.mark.follows("guide/carts.md")
 def test_removing_only_the_lines_that_were_seen(one, page):
+    page.says("\n  WITH conflicts = 'add_wins';")
     one.type("DROP TABLE shop.cart; USE shop; " + page.step("CREATE TABLE") + " WITH conflicts = 'add_wins'")
     insert, total, lines, delete = (f"USE shop; {page.step(part).split(';')[0]}" for part in ("INSERT", "sum(", "sku, line FROM", "DELETE"))
 

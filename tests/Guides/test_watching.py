@@ -77,8 +77,7 @@ def test_checking_readiness(site, page):
 @pytest.mark.follows("guide/deploy/partitions.md")
 def test_finding_a_read_of_deleted_rows(site, page):
     [one] = site.cluster(1, Authentication={"Enabled": True}, Partitions={"DeletedRows": 10})
-    one.type("coterie role create root --data /var/lib/coterie", answer="a secret\n")
-    one.log_in("root", "a secret")
+    shop.create_root(one)
     shop.create(one, "'dc1': 1")
     one.type("USE shop; " + page.step("CREATE TABLE"))
 
