@@ -131,18 +131,16 @@ internal static class CertCommand
     private static X509Certificate2 Load(string file) =>
         File.Exists($"{file}.key") ? X509Certificate2.CreateFromPemFile($"{file}.pem", $"{file}.key") : throw new IOException($"there is no {file}.key: 'coterie cert authority' creates an authority");
 
+    /// <summary>Never overwrites a file, since losing a certificate authority would make all its certificates useless.</summary>
     private static void Write(X509Certificate2 certificate, string file)
     {
         using var key = certificate.GetECDsaPrivateKey()!;
-        WriteNew($"{file}.key", key.ExportPkcs8PrivateKeyPem(), isSecret: true);
-        WriteNew($"{file}.pem", certificate.ExportCertificatePem(), isSecret: false);
-        Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{file}.pem and {file}.key, valid until {certificate.NotAfter:yyyy-MM-dd}"));
-    }
+        PrivateFile.Create($"{file}.key", key.ExportPkcs8PrivateKeyPem() + Environment.NewLine);
+        using (var writer = new StreamWriter(new FileStream($"{file}.pem", FileMode.CreateNew, FileAccess.Write)))
+        {
+            writer.WriteLine(certificate.ExportCertificatePem());
+        }
 
-    /// <summary>Writes a new file and never overwrites one, since losing a certificate authority would make all its certificates useless.</summary>
-    private static void WriteNew(string path, string text, bool isSecret)
-    {
-        using var writer = new StreamWriter(isSecret ? PrivateFile.Create(path) : new FileStream(path, FileMode.CreateNew, FileAccess.Write));
-        writer.WriteLine(text);
+        Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{file}.pem and {file}.key, valid until {certificate.NotAfter:yyyy-MM-dd}"));
     }
 }

@@ -23,8 +23,7 @@ internal static class DevAccessKey
             {
                 variables = AccessKeyClient.Variables(await service.CreateAsync(role));
                 File.Delete(file);
-                await using var writer = new StreamWriter(PrivateFile.Create(file));
-                await writer.WriteAsync($"{string.Join('\n', variables)}\n");
+                PrivateFile.Create(file, $"{string.Join('\n', variables)}\n");
             }
 
             return $"DynamoDB's clients sign as {role} with {string.Join(' ', variables)}";

@@ -76,8 +76,7 @@ internal static class DevDirectory
         if (!File.Exists(file))
         {
             Directory.CreateDirectory(directory);
-            using var writer = new StreamWriter(PrivateFile.Create(file));
-            writer.Write($"root\n{RandomNumberGenerator.GetHexString(16, lowercase: true)}\n");
+            PrivateFile.Create(file, $"root\n{RandomNumberGenerator.GetHexString(16, lowercase: true)}\n");
         }
 
         return File.ReadAllLines(file) is [var name, var password, ..]
@@ -134,7 +133,10 @@ internal static class DevDirectory
             configuration["Authentication"] = new JsonObject { ["Enabled"] = true, ["FirstRoleFile"] = firstRole };
         }
 
-        File.WriteAllText(node.ConfigPath, configuration.ToJsonString(Readable) + "\n");
+        // The next start reads the file, so a kill must not leave it empty.
+        var written = $"{node.ConfigPath}.new";
+        File.WriteAllText(written, configuration.ToJsonString(Readable) + "\n");
+        File.Move(written, node.ConfigPath, overwrite: true);
     }
 
     private static List<string> Nodes(string directory) => Directory.Exists(directory)

@@ -30,11 +30,8 @@ public sealed class KeyFile
     internal long Fingerprint { get; }
 
     /// <exception cref="IOException">The file already exists or cannot be created.</exception>
-    public static void Create(string path)
-    {
-        using var writer = new StreamWriter(PrivateFile.Create(path));
-        writer.Write($"{RandomNumberGenerator.GetHexString(2 * KeyBytes, lowercase: true)}\n");
-    }
+    public static void Create(string path) =>
+        PrivateFile.Create(path, $"{RandomNumberGenerator.GetHexString(2 * KeyBytes, lowercase: true)}\n");
 
     /// <exception cref="IOException">The file cannot be read.</exception>
     /// <exception cref="FormatException">The file is not a key file.</exception>
