@@ -104,11 +104,14 @@ public sealed class SimulatedCluster
     /// <summary>Makes <see cref="Newest"/> forget the epochs that a rollback has undone.</summary>
     public void ForgetNewest() => _newest = ClusterMetadata.Empty;
 
-    /// <summary>Gives all clocks one offset from the simulation's time, including those of nodes that join later.</summary>
+    /// <summary>Gives all clocks one offset from the simulation's time, including those of nodes that join or return later.</summary>
     public void SetClocks(TimeSpan offset)
     {
         _commonOffset = offset;
-        _nodes.ForEach(node => node.Machine.Clock.Offset = offset);
+        foreach (var node in _nodes.Concat(_givenUp))
+        {
+            node.Machine.Clock.Offset = offset;
+        }
     }
 
     /// <summary>Starts another node, which joins the cluster.</summary>

@@ -24,6 +24,9 @@ internal static class SmallLimits
     /// <summary>The rows that let a far move end within a run's limit. Each half of a summary takes about four round trips.</summary>
     private const int FarSummaryRows = 64;
 
+    /// <summary>The rows that let a far copy end within a run's limit. Each page takes a round trip.</summary>
+    private const int FarCopiedRows = 16;
+
     private static readonly Feature[] WithItems = [Feature.PaxosItems, Feature.RegionalItems, Feature.EventualItems];
 
     private static readonly Feature[] WithFeeds =
@@ -49,6 +52,7 @@ internal static class SmallLimits
             Limit.CoordinatorWindow when features.Intersect(WithFeeds).Any() => size + SequencerRequests,
             Limit.CoordinatorWindow when features.Intersect(WithItems).Any() => size + ItemsOfRequest,
             Limit.RepairSummary when isFarApart => size + FarSummaryRows,
+            Limit.CopiedPage when isFarApart => size + FarCopiedRows,
             _ => size,
         };
     }
