@@ -61,6 +61,23 @@ public sealed class FullCompactionTests : IAsyncDisposable
         Assert.False(IsOnDisk(old));
     }
 
+    [Fact]
+    public async Task A_failed_store_is_not_compacted()
+    {
+        await using var store = new TemporaryStore();
+        await using var engine = TemporaryStore.Open(store.Options, static (_, _, _) => throw new InvalidOperationException());
+        var batch = new StorageBatch();
+        batch.Put(StorageArea.Data, [1], [1]);
+        batch.Merge(StorageArea.Data, [1], [2]);
+        await engine.CommitAsync(batch);
+
+        // The flush fails at the merge, and RocksDB then refuses all writes.
+        Assert.NotNull(await engine.CompactAsync(Patience));
+        await Assert.ThrowsAsync<StorageFailedException>(async () => await engine.CommitAsync(batch));
+
+        Assert.Equal("the store has failed", await engine.CompactAsync(Patience));
+    }
+
     private async Task<byte[]> PutAsync(StorageArea area, int seed)
     {
         var (batch, value) = (new StorageBatch(), new byte[200]);

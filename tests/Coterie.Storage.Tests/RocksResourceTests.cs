@@ -74,4 +74,17 @@ public sealed class RocksResourceTests
 
         static RocksEngine Open(RocksOptions options) => TemporaryStore.Open(options, static (_, right, destination) => destination.Write(right));
     }
+
+    [Fact]
+    public async Task A_disk_that_cannot_take_even_a_small_file_refuses_a_write_that_may_use_the_reserve()
+    {
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "the reserve is tested only on Linux");
+        await using var store = new TemporaryStore();
+        await using var full = TemporaryStore.Open(store.Options with { FreeBytesMin = 1L << 50 }, static (_, _, _) => { });
+        File.CreateSymbolicLink(Path.Combine(store.Path, SpaceGuard.ReserveFile), Path.Combine("missing", "file"));
+        var batch = new StorageBatch { MayUseReserve = true };
+        batch.DeleteRange(StorageArea.Data, [0, 0, 0, 1], [0, 0, 0, 2]);
+
+        await Assert.ThrowsAsync<StorageFullException>(async () => await full.CommitAsync(batch));
+    }
 }

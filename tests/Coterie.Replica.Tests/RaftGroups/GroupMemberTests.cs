@@ -1,7 +1,10 @@
 using Coterie.Model;
 using Coterie.Model.Ids;
 using Coterie.Model.Messages;
+using Coterie.Model.Metadata.Ring;
 using Coterie.Raft;
+using Coterie.Replica.RaftGroups.Store;
+using Coterie.Storage;
 using Coterie.Storage.Memory;
 
 namespace Coterie.Replica.Tests.RaftGroups;
@@ -41,10 +44,7 @@ public sealed class GroupMemberTests
     [Fact]
     public void Entries_applied_before_they_are_durable_in_the_log_allow_no_sweep()
     {
-        var group = new TestGroup(3);
-        var leader = group.Elect();
-        group.Tick(5);
-        var behind = Enumerable.Range(0, 3).Select(index => group[index]).First(member => !ReferenceEquals(member, leader));
+        var (group, leader, behind) = ElectedOfThree();
         Assert.NotNull(behind.Member.State.SweepPermits.TryGetPermit());
         behind.RefusesLog = true;
         leader.Write(First);
@@ -63,10 +63,7 @@ public sealed class GroupMemberTests
     [Fact]
     public async Task A_log_is_dropped_on_request_only_when_no_member_needs_it_and_the_disk_has_recorded_that()
     {
-        var group = new TestGroup(3);
-        var leader = group.Elect();
-        group.Tick(5);
-        var behind = Enumerable.Range(0, 3).Select(index => group[index]).First(member => !ReferenceEquals(member, leader));
+        var (group, leader, behind) = ElectedOfThree();
         behind.RefusesLog = true;
         leader.Write(First);
         group.Tick(3);
@@ -101,10 +98,7 @@ public sealed class GroupMemberTests
     [Fact]
     public async Task A_log_is_not_dropped_while_applied_entries_are_missing_from_it_on_disk()
     {
-        var group = new TestGroup(3);
-        var leader = group.Elect();
-        group.Tick(5);
-        var behind = Enumerable.Range(0, 3).Select(index => group[index]).First(member => !ReferenceEquals(member, leader));
+        var (group, leader, behind) = ElectedOfThree();
         behind.RefusesLog = true;
         leader.Write(First);
         group.Settle();
@@ -113,6 +107,44 @@ public sealed class GroupMemberTests
         Assert.True(behind.Rows > 0, "nothing was applied before it was in the log");
 
         var dropping = behind.Member.TryDropLogAsync(1);
+        group.Settle();
+
+        Assert.False(await dropping);
+    }
+
+    /// <summary>The log may hold this node's only copy of the missing rows.</summary>
+    [Fact]
+    public async Task A_log_is_not_dropped_while_rows_are_being_fetched()
+    {
+        var (group, leader, follower) = ElectedOfThree();
+        leader.Write(First);
+        group.Tick(3);
+        var batch = new StorageBatch();
+        new GroupStore(group.Group.Id).BeginFetch(batch);
+        batch.RequireSync();
+        await follower.Engine.CommitAsync(batch);
+        var fetching = follower.Restarted().Member;
+
+        var dropping = fetching.TryDropLogAsync(fetching.Status.Applied);
+        group.Settle();
+
+        Assert.False(await dropping);
+    }
+
+    /// <summary>A member that lags can start its part of the new group only from the split's entry.</summary>
+    [Fact]
+    public async Task A_log_is_not_dropped_while_a_split_is_pending()
+    {
+        var group = new TestGroup(1);
+        var alone = group.Elect();
+        alone.Write(First);
+        group.Tick(3);
+        var (layout, since) = (LeaderLayout.Of(alone.Current), alone.Current.Epoch);
+        var part = group.Group.Roster with { Parent = new GroupPart(group.Group.Id, since) };
+        layout = layout with { Groups = layout.Groups.Add(GroupId.Of([new NodeId(Guid.AllBitsSet)]), part) };
+        alone.Current = alone.Current with { Ring = alone.Current.Ring with { Leaders = layout } };
+
+        var dropping = alone.Member.TryDropLogAsync(long.MaxValue);
         group.Settle();
 
         Assert.False(await dropping);
@@ -244,5 +276,13 @@ public sealed class GroupMemberTests
         group.Tick(5);
         Assert.Equal(LeaderVerdict.Done, alone.AnswerTo(read));
         Assert.Equal(RaftRole.Leader, alone.Status.Role);
+    }
+
+    private static (TestGroup Group, TestMember Leader, TestMember Follower) ElectedOfThree()
+    {
+        var group = new TestGroup(3);
+        var leader = group.Elect();
+        group.Tick(5);
+        return (group, leader, group.Followers[0]);
     }
 }

@@ -44,6 +44,8 @@ internal sealed class TestGroup
 
     public TestMember Leader => _members.Single(static member => member.Status.Role == RaftRole.Leader);
 
+    public List<TestMember> Followers => _members.FindAll(static member => member.Status.Role != RaftRole.Leader);
+
     /// <summary>The metadata with one table, whose storage id is the last one assigned.</summary>
     public ClusterMetadata With(StorageId table)
     {

@@ -1,4 +1,5 @@
 using Coterie.Backups;
+using Coterie.Backups.Runtime;
 using Coterie.Model.Metadata;
 using Coterie.Model.Schema;
 using Coterie.Node;
@@ -340,6 +341,21 @@ public sealed class CompleteBackupTests
             Assert.DoesNotContain("one", script.CompleteBackups());
         });
     }
+
+    /// <summary>The console can ask for a report while the node stops.</summary>
+    [Fact]
+    public void The_last_backup_is_no_longer_checked_once_the_node_stops() =>
+        Run(new() { Configure = static options => options with { Backups = BackupOptions.Default with { To = SimulatedBucket.Address } } },
+            static (script, _) =>
+            {
+                script.MustBackUp("one");
+                var context = script.Cluster.Nodes[0].Node!.Backups!.Context;
+                Assert.Equal("one", context.Known.Last);
+                var check = new LastBackupCheck(context);
+                check.Dispose();
+
+                Assert.True(check.RunAsync().IsCompletedSuccessfully);
+            });
 
     private static NodeOptions WithoutHintsOrAntiEntropy(NodeOptions options) => Hurried.Repair(options) with
     {

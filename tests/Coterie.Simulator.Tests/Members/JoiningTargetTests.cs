@@ -8,6 +8,8 @@ namespace Coterie.Simulator.Tests.Members;
 /// <summary><c>LeaveSearchTests</c> shows the loss that this prevents.</summary>
 public sealed class JoiningTargetTests
 {
+    private const int Rows = 40;
+
     /// <summary>The first node coordinates the writes, and is no replica. The replicas have the odd indexes.</summary>
     private static readonly SimulatedClusterOptions TwoDatacenters = new() { Nodes = 6, Datacenters = 2 };
 
@@ -18,18 +20,13 @@ public sealed class JoiningTargetTests
     public void A_hint_for_a_joining_replica_also_goes_to_a_current_one_that_is_alive(int dead) => Script.Run(TwoDatacenters, script =>
     {
         var (cluster, joining) = (script.Cluster, JoinWithHints(script));
-        var replays = 0;
-        script.Reconnect(target => new FrameTampering((verb, header, body) =>
-        {
-            replays += verb == Verb.Replay && target != joining ? 1 : 0;
-            return (header, body);
-        }));
+        var replays = CountReplays(script, except: joining);
         cluster.Nodes[dead].Kill();
         joining.Disk.NoSpace = false;
         script.Await(() => !HasHints(cluster, joining));
 
         Assert.NotNull(cluster.Newest.Ring.Change);
-        Assert.InRange(replays, 1, int.MaxValue);
+        Assert.InRange(replays(), 1, int.MaxValue);
     });
 
     [Fact]
@@ -46,6 +43,30 @@ public sealed class JoiningTargetTests
         script.Await(() => !HasHints(cluster, joining));
     });
 
+    [Fact]
+    public void Replay_backs_off_while_no_current_replica_takes_a_hint() => Script.Run(TwoDatacenters, script =>
+    {
+        var (cluster, joining) = (script.Cluster, JoinWithHints(script));
+        var replays = CountReplays(script, except: joining);
+        var current = cluster.Nodes.Where(node => node.Datacenter == "dc2" && node != joining).ToList();
+        current.ForEach(static node => node.Disk.NoSpace = true);
+        script.Wait(10);
+
+        // An attempt offers each hint to each replica at most once, and the shortest pause is half a second.
+        Assert.InRange(replays(), 1, 20 * Rows * current.Count);
+    });
+
+    private static Func<int> CountReplays(Script script, SimulatedNode except)
+    {
+        var replays = 0;
+        script.Reconnect(target => new FrameTampering((verb, header, body) =>
+        {
+            replays += verb == Verb.Replay && target != except ? 1 : 0;
+            return (header, body);
+        }));
+        return () => replays;
+    }
+
     /// <summary>Returns a joining node whose disk is full, so that the first node has hints for it.</summary>
     private static SimulatedNode JoinWithHints(Script script)
     {
@@ -55,7 +76,7 @@ public sealed class JoiningTargetTests
         var joining = cluster.JoinIn("dc2");
         script.Await(() => cluster.Nodes[0].LastMetadata.Ring.Change is not null);
         joining.Disk.NoSpace = true;
-        script.Must([.. Enumerable.Range(0, 40).Select(static row => $"INSERT INTO k.t (p) VALUES ({row})")]);
+        script.Must([.. Enumerable.Range(0, Rows).Select(static row => $"INSERT INTO k.t (p) VALUES ({row})")]);
         script.Await(() => HasHints(cluster, joining));
         return joining;
     }
