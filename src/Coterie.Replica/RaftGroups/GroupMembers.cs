@@ -17,8 +17,6 @@ namespace Coterie.Replica.RaftGroups;
 /// down, and wakes that node's groups. A request from a client or from another member also wakes a group.</remarks>
 public sealed class GroupMembers : ILeaderView, IAsyncDisposable
 {
-    private static readonly TimeSpan MessageTimeout = TimeSpan.FromSeconds(1);
-
     private readonly GroupParts _parts;
     private readonly RaftMessageBatcher _messages;
     private readonly IMetadataView _metadata;
@@ -41,7 +39,7 @@ public sealed class GroupMembers : ILeaderView, IAsyncDisposable
     public GroupMembers(GroupParts parts, IMetadataView metadata, IPeerLinks links)
     {
         _parts = parts;
-        _messages = new RaftMessageBatcher(parts.Messenger, MessageTimeout);
+        _messages = new RaftMessageBatcher(parts.Messenger);
         _metadata = metadata;
         _links = links;
     }

@@ -10,8 +10,11 @@ namespace Coterie.Replica.RaftGroups;
 /// Batches the Raft messages of all groups into one frame per target node, so that a tick of a hundred groups costs one frame per pair of
 /// nodes. Thread-safe; preserves the order of messages between two members.
 /// </summary>
-internal sealed class RaftMessageBatcher(IMessenger messenger, TimeSpan timeout) : IReplySink
+internal sealed class RaftMessageBatcher(IMessenger messenger) : IReplySink
 {
+    /// <summary>The rate of the slowest link that still delivers large frames.</summary>
+    private const int BytesPerSecondMin = 10_000;
+
     private const int FrameBytesMax = 4 * 1024 * 1024;
     private const int SpareFramesMax = 8;
 
@@ -50,7 +53,7 @@ internal sealed class RaftMessageBatcher(IMessenger messenger, TimeSpan timeout)
         ArrayBufferWriter<byte>? sent = null;
         while (Next(sent) is var (target, frame))
         {
-            messenger.Send(target, Verb.Raft, frame.WrittenSpan, timeout, this, 0);
+            messenger.Send(target, Verb.Raft, frame.WrittenSpan, TimeoutOf(frame.WrittenCount), this, 0);
             sent = frame;
         }
     }
@@ -59,6 +62,12 @@ internal sealed class RaftMessageBatcher(IMessenger messenger, TimeSpan timeout)
     {
         // Replies are ignored: later Raft messages recover from a lost one.
     }
+
+    /// <summary>
+    /// The receiver drops a frame that arrives after its timeout. That suits old heartbeats. But entries are sent again in a frame of the
+    /// same size, so on a narrow link they would never arrive.
+    /// </summary>
+    private static TimeSpan TimeoutOf(int bytes) => TimeSpan.FromSeconds(1 + (bytes / BytesPerSecondMin));
 
     /// <param name="sent">The frame that this thread has just sent; null at its first call.</param>
     private (NodeId Target, ArrayBufferWriter<byte> Frame)? Next(ArrayBufferWriter<byte>? sent)

@@ -151,7 +151,7 @@ public sealed class GroupFormatTests
             sent.Add(Convert.ToHexString(body));
             return (ReplyStatus.Ok, []);
         });
-        var batcher = new RaftMessageBatcher(messenger, TimeSpan.FromSeconds(1));
+        var batcher = new RaftMessageBatcher(messenger);
         var message = new RaftMessage { Kind = RaftMessageKind.Heartbeat, From = 0, To = 1, Term = 1 };
         batcher.Add(new NodeId(Guid.Empty), new GroupId(0x0123456789ABCDEF), message);
         batcher.Add(new NodeId(Guid.Empty), new GroupId(5), message with { To = 2 });

@@ -87,7 +87,8 @@ internal sealed class TestMember : IMetadataView, IStorageWriter, IReplyChannel,
         }
     }
 
-    public GroupMember Member => _member ??= new GroupMember(Parts(), new RaftMessageBatcher(new TestMessenger(_owner, Self), TimeSpan.FromSeconds(1)), _owner.Group, static () => { }, static () => { });
+    public GroupMember Member => _member ??=
+        new GroupMember(Parts(), new RaftMessageBatcher(new TestMessenger(_owner, Self)), _owner.Group, static () => { }, static () => { });
 
     /// <summary>Returns the same node after a restart, with its disk but none of its in-memory state.</summary>
     public TestMember Restarted()
