@@ -135,8 +135,9 @@ public sealed class BatchReplayer(
     {
         foreach (var heir in BatchHolders.Heirs(cluster.Metadata.Current, cluster.Self, cluster.Liveness.IsAlive, batch.Holders))
         {
-            var given = BatchHolders.HandedOver(batch, cluster.Self, heir);
-            if ((await cluster.Messenger.AskAsync(heir, Verb.BatchStore, given.ToBytes(), ReplyTimeout, CancellationToken.None)).Status == ReplyStatus.Ok)
+            var given = BatchHolders.HandedOver(batch, cluster.Self, heir).ToBytes();
+            var timeout = ReplyTimeout + TransferTime.OnNarrowLink(given.Length);
+            if ((await cluster.Messenger.AskAsync(heir, Verb.BatchStore, given, timeout, CancellationToken.None)).Status == ReplyStatus.Ok)
             {
                 return (await cluster.Messenger.AskAsync(
                     cluster.Self, Verb.BatchForget, batch.Id.ToByteArray(bigEndian: true), ReplyTimeout, CancellationToken.None))
@@ -249,8 +250,8 @@ public sealed class BatchReplayer(
         var status = ReplyStatus.Unreachable;
         if (cluster.Liveness.IsAlive(replica))
         {
-            (_, status, _) = await cluster.Messenger.AskAsync(
-                replica, Verb.Replay, mutation.Span, ReplyTimeout, placed, CancellationToken.None);
+            var timeout = ReplyTimeout + TransferTime.OnNarrowLink(mutation.Length);
+            (_, status, _) = await cluster.Messenger.AskAsync(replica, Verb.Replay, mutation.Span, timeout, placed, CancellationToken.None);
         }
 
         return status switch

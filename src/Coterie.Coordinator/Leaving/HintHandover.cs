@@ -5,6 +5,7 @@ using Coterie.Coordinator.Hints;
 using Coterie.Model.Keys;
 using Coterie.Model.Messages;
 using Coterie.Model.Mutations;
+using Coterie.Model.Time;
 using Coterie.Model.Wire;
 
 namespace Coterie.Coordinator.Leaving;
@@ -77,7 +78,8 @@ internal sealed class HintHandover(ClusterContext cluster, HintStore hints)
         foreach (var node in BatchHolders.HandoverTargets(cluster.Metadata.Current, cluster.Self, cluster.Liveness.IsAlive))
         {
             var batch = new BatchRecord(id, [node], mutations).ToBytes();
-            if ((await cluster.Messenger.AskAsync(node, Verb.BatchStore, batch, MaxWait, CancellationToken.None)).Status == ReplyStatus.Ok)
+            var timeout = MaxWait + TransferTime.OnNarrowLink(batch.Length);
+            if ((await cluster.Messenger.AskAsync(node, Verb.BatchStore, batch, timeout, CancellationToken.None)).Status == ReplyStatus.Ok)
             {
                 return true;
             }

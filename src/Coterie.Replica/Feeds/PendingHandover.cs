@@ -4,6 +4,7 @@ using Coterie.Model.Feeds;
 using Coterie.Model.Keys;
 using Coterie.Model.Messages;
 using Coterie.Model.Rows;
+using Coterie.Model.Time;
 using Coterie.Model.Wire;
 using Coterie.Storage;
 
@@ -61,7 +62,8 @@ public sealed class PendingHandover(ClusterContext cluster, IStorageEngine engin
         foreach (var holder in holders.Where(cluster.Liveness.IsAlive))
         {
             var batch = new BatchRecord(cluster.Ids.NextGuid(), [holder], writes).ToBytes();
-            var (_, status, _) = await cluster.Messenger.AskAsync(holder, Verb.BatchStore, batch, StoreTimeout, cancellationToken);
+            var timeout = StoreTimeout + TransferTime.OnNarrowLink(batch.Length);
+            var (_, status, _) = await cluster.Messenger.AskAsync(holder, Verb.BatchStore, batch, timeout, cancellationToken);
             if (status == ReplyStatus.Ok)
             {
                 return true;

@@ -1,6 +1,7 @@
 using System.Buffers;
 using Coterie.Cluster.Transport;
 using Coterie.Model.Threading;
+using Coterie.Model.Time;
 using Coterie.Model.Wire;
 using Coterie.Raft;
 
@@ -12,11 +13,10 @@ namespace Coterie.Replica.RaftGroups;
 /// </summary>
 internal sealed class RaftMessageBatcher(IMessenger messenger) : IReplySink
 {
-    /// <summary>The rate of the slowest link that still delivers large frames.</summary>
-    private const int BytesPerSecondMin = 10_000;
-
     private const int FrameBytesMax = 4 * 1024 * 1024;
     private const int SpareFramesMax = 8;
+
+    private static readonly TimeSpan FrameTimeout = TimeSpan.FromSeconds(1);
 
     private readonly TrackedLock _gate = new();
     private readonly Queue<(NodeId Target, ArrayBufferWriter<byte> Frame)> _unsent = [];
@@ -53,7 +53,7 @@ internal sealed class RaftMessageBatcher(IMessenger messenger) : IReplySink
         ArrayBufferWriter<byte>? sent = null;
         while (Next(sent) is var (target, frame))
         {
-            messenger.Send(target, Verb.Raft, frame.WrittenSpan, TimeoutOf(frame.WrittenCount), this, 0);
+            messenger.Send(target, Verb.Raft, frame.WrittenSpan, FrameTimeout + TransferTime.OnNarrowLink(frame.WrittenCount), this, 0);
             sent = frame;
         }
     }
@@ -62,12 +62,6 @@ internal sealed class RaftMessageBatcher(IMessenger messenger) : IReplySink
     {
         // Replies are ignored: later Raft messages recover from a lost one.
     }
-
-    /// <summary>
-    /// The receiver drops a frame that arrives after its timeout. That suits old heartbeats. But entries are sent again in a frame of the
-    /// same size, so on a narrow link they would never arrive.
-    /// </summary>
-    private static TimeSpan TimeoutOf(int bytes) => TimeSpan.FromSeconds(1 + (bytes / BytesPerSecondMin));
 
     /// <param name="sent">The frame that this thread has just sent; null at its first call.</param>
     private (NodeId Target, ArrayBufferWriter<byte> Frame)? Next(ArrayBufferWriter<byte>? sent)
