@@ -26,7 +26,8 @@ internal sealed class LostMajority(SimulatedCluster cluster, FaultPlan faults)
     /// <exception cref="SimulationViolationException">The cluster does not recover.</exception>
     public bool TryRun(TimeSpan repairTime)
     {
-        if (ChooseLost() is not { Count: >= 2 } lost)
+        var candidates = cluster.Nodes.OrderBy(_ => _random.Next()).ToList();
+        if (ChooseLost(candidates).Count < 2)
         {
             return false;
         }
@@ -34,6 +35,13 @@ internal sealed class LostMajority(SimulatedCluster cluster, FaultPlan faults)
         AwaitWhole("before the loss");
         cluster.AwaitHandedOff(Limit);
         AwaitCompared(repairTime);
+
+        // Raft groups may have changed their members meanwhile: that begins a few seconds after the ring has come to rest.
+        if (ChooseLost(candidates) is not { Count: >= 2 } lost)
+        {
+            return false;
+        }
+
         var gone = AreMostVoters(lost) && lost.TrueForAll(MayBeGone) && _random.Chance(0.5) ? lost : [];
         ImmutableSortedSet<NodeId> named = [.. gone.Select(static node => node.Node!.Id)];
         foreach (var node in lost)
@@ -65,12 +73,12 @@ internal sealed class LostMajority(SimulatedCluster cluster, FaultPlan faults)
     private bool AreMostVoters(List<SimulatedNode> nodes) => cluster.Newest.Voters is var voters
         && voters.Except(nodes.Select(static node => node.Peer)).Count() < ReplicaCounts.Majority(voters.Length);
 
-    private List<SimulatedNode> ChooseLost()
+    private List<SimulatedNode> ChooseLost(List<SimulatedNode> candidates)
     {
         var metadata = cluster.Newest;
         var ranges = metadata.Stored.Values.SelectMany(keyspace => PlacedRange.AllOf(metadata, keyspace)).ToList();
         List<SimulatedNode> lost = [];
-        foreach (var node in cluster.Nodes.OrderBy(_ => _random.Next()).ToList())
+        foreach (var node in candidates)
         {
             var surviving = cluster.Nodes.Except([node, .. lost]).Select(static one => one.Node!.Id).ToHashSet();
             if (surviving.Count > 0 && ranges.TrueForAll(range => range.Present.Any(replica => surviving.Contains(replica.Id))))
