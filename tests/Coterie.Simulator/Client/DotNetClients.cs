@@ -61,6 +61,26 @@ public sealed partial class DotNetClients(SimulatedCluster cluster, ClientKind k
         }
     }
 
+    /// <summary>Runs a workload's schema changes, and repeats them if they fail for now: the network loses chunks from the start.</summary>
+    public void Prepare(SimulatedProcess process, Func<Task> changes, TimeSpan limit) => cluster.Simulation.Run(
+        process,
+        async () =>
+        {
+            while (true)
+            {
+                try
+                {
+                    await changes();
+                    return;
+                }
+                catch (Exception e) when (e is NotAppliedException or UnknownOutcomeException)
+                {
+                    await Task.Delay(TimeSpan.FromMilliseconds(100), process.Time);
+                }
+            }
+        },
+        limit);
+
     public CoterieClient Of(SimulatedProcess process)
     {
         if (!_clients.TryGetValue(process, out var client))

@@ -48,7 +48,7 @@ public sealed class CheckoutWorkload(SimulatedCluster cluster, string keyspace, 
     public void Start(Replication replication)
     {
         _supervisor = MachineOf(0).Start();
-        cluster.Simulation.Run(_supervisor, () => CreateAsync(replication), Limit);
+        _clients.Prepare(_supervisor, () => CreateAsync(replication), Limit);
         _machines.AddRange(Enumerable.Range(1, Devices).Select(MachineOf));
         _machines.ForEach(StartDevice);
     }

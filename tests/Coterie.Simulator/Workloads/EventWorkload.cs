@@ -56,7 +56,7 @@ public sealed class EventWorkload(SimulatedCluster cluster, string keyspace, Tim
     public void Start(Replication replication)
     {
         _supervisor = MachineOf(0).Start();
-        cluster.Simulation.Run(_supervisor, () => CreateAsync(replication), Limit);
+        _clients.Prepare(_supervisor, () => CreateAsync(replication), Limit);
         _machines.AddRange(Enumerable.Range(1, Instances).Select(MachineOf));
         _machines.ForEach(StartInstance);
     }

@@ -28,7 +28,7 @@ public sealed class FeedProcessors(SimulatedCluster cluster, string keyspace, in
     public void Start()
     {
         var supervisor = MachineOf(0).Start();
-        cluster.Simulation.Run(supervisor, () => ProcessorOf(supervisor).CreateTableAsync(), TimeSpan.FromSeconds(30));
+        _clients.Prepare(supervisor, () => ProcessorOf(supervisor).CreateTableAsync(), TimeSpan.FromSeconds(30));
         var machines = Enumerable.Range(1, Instances).Select(MachineOf).ToList();
         machines.ForEach(StartInstance);
         supervisor.Post(async () =>
