@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Globalization;
 using Coterie.Simulator.Kernel;
 using Coterie.Simulator.Runs;
@@ -13,9 +14,13 @@ internal sealed class SeedCampaign(CampaignOptions options, TextWriter output, T
 {
     private static readonly TimeSpan ProgressEvery = TimeSpan.FromSeconds(10);
 
+    /// <summary>A seed that runs longer is named in the progress. One in an endless loop would otherwise just be left out.</summary>
+    private static readonly TimeSpan LongRun = TimeSpan.FromMinutes(2);
+
     private readonly Campaign _campaign = new();
     private readonly Lock _gate = new();
     private readonly List<FoundFailure> _failures = [];
+    private readonly ConcurrentDictionary<(string Workload, ulong Seed), TimeSpan> _runningSince = [];
 
     /// <summary>A reduced run is not the one that its seed stands for, so it is not recorded.</summary>
     private readonly SeedRecord? _record = options is { Record: { } directory, Reduction.IsNone: true } ? new(directory) : null;
@@ -94,7 +99,9 @@ internal sealed class SeedCampaign(CampaignOptions options, TextWriter output, T
     {
         var run = RunCatalog.Find(workload);
         run = run is SwarmRun whole ? whole with { Reduction = options.Reduction } : run;
+        _runningSince[(workload, seed)] = _campaign.Real;
         var what = SeedRuns.Check(seed, IsRepetition || SeedRuns.IsDoubled(seed), RunOnce);
+        _runningSince.TryRemove((workload, seed), out _);
 
         // The canary has to fail, so it would spoil the count of its build.
         if (workload != RunCatalog.Canary)
@@ -155,6 +162,10 @@ internal sealed class SeedCampaign(CampaignOptions options, TextWriter output, T
                     CultureInfo.InvariantCulture,
                     $"{_reported:hh\\:mm\\:ss}  {_campaign.Seeds} runs, {_campaign.Virtual.TotalHours:F1} h of virtual time, "
                     + $"{_campaign.Requests} operations, {_failures.Count} failures"));
+                foreach (var ((workload, seed), since) in _runningSince.Where(running => _reported - running.Value > LongRun))
+                {
+                    progress.WriteLine($"still running after {(int)(_reported - since).TotalMinutes} minutes: {workload}, seed {seed}");
+                }
             }
         }
     }
