@@ -150,6 +150,23 @@ public sealed class GroupMemberTests
         Assert.False(await dropping);
     }
 
+    [Fact]
+    public void A_split_that_meets_a_full_disk_is_tried_again_only_at_the_next_tick()
+    {
+        var group = new TestGroup(1);
+        var alone = group.Elect();
+        group.Tick(3);
+        (alone.Current, alone.RefusesSplit) = (alone.Current with { Epoch = alone.Current.Epoch.Next }, true);
+
+        alone.Member.Regroup(group.Group, dividedAt: alone.Current.Epoch);
+        group.Tick(1);
+        Assert.True(alone.Status.Applied < alone.Status.Committed);
+
+        alone.RefusesSplit = false;
+        group.Tick(1);
+        Assert.Equal(alone.Status.Committed, alone.Status.Applied);
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

@@ -13,6 +13,8 @@ namespace Coterie.Replica.Tests.RaftGroups;
 /// <summary>All members of one Raft group. Work that a member schedules runs in order, after its current step.</summary>
 internal sealed class TestGroup
 {
+    private const int StepsMax = 100_000;
+
     private readonly Queue<Action> _work = [];
     private readonly List<TestMember> _members = [];
 
@@ -68,8 +70,9 @@ internal sealed class TestGroup
 
     public void Settle()
     {
-        while (_work.Count > 0)
+        for (var steps = 0; _work.Count > 0; steps++)
         {
+            Assert.True(steps < StepsMax, "the members keep working without a tick");
             Step();
         }
     }

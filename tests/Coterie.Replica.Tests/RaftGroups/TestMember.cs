@@ -66,6 +66,9 @@ internal sealed class TestMember : IMetadataView, IStorageWriter, IReplyChannel,
     /// <summary>Whether the disk rejects log writes only.</summary>
     public bool RefusesLog { get; set; }
 
+    /// <summary>Whether the disk rejects only the write that applies a split.</summary>
+    public bool RefusesSplit { get; set; }
+
     /// <summary>Whether the writer's queue rejects all writes.</summary>
     public bool IsOverloaded { get; set; }
 
@@ -171,7 +174,7 @@ internal sealed class TestMember : IMetadataView, IStorageWriter, IReplyChannel,
         {
             _batch.Clear();
             write.AppendTo(_batch);
-            if (IsFull || (RefusesLog && write is LogWrite))
+            if (IsFull || (RefusesLog && write is LogWrite) || (RefusesSplit && write is EntriesWrite { IsDivision: true }))
             {
                 write.Completed(WriteResult.Full);
                 return;

@@ -64,8 +64,9 @@ internal sealed class GroupStateMachine(MemberContext member, GroupRequests requ
         {
             Resend();
         }
-        else if (_writes.TryPeek(out var next) && next is { IsDivision: true, State: ApplyState.Waiting })
+        else if (_writes.TryPeek(out var next) && next is { IsDivision: true, State: ApplyState.Waiting, HasMetFullDisk: false })
         {
+            // After a full disk, the next tick retries. Doing so here would keep the writer in an endless loop.
             Send(next);
         }
     }
