@@ -75,7 +75,7 @@ internal sealed class ItemLeftovers(SimulatedCluster cluster, DynamoClients clie
     /// <summary>Finds an index with unswept dead entries. The scans done here are the reads that trigger the sweep.</summary>
     public string? DeadEntry() => (
         from index in Table.Indexes
-        let dead = Rows(index.Entries, "basis").Count - Scan($"'IndexName':'{index.Definition.Name}'").Count
+        let dead = Rows(index.Entries, "basis").Count - Scan($"'IndexName':'{index.Definition.Name}','Limit':{PageItems}").Count
         where dead != 0
         select $"index {index.Definition.Name} has {dead} entries that are not swept").ToList().FirstOrDefault();
 

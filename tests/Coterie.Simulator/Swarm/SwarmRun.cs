@@ -161,6 +161,9 @@ public sealed record SwarmRun : ClusterRun
             injected.Add(FaultKind.TakeOver);
         }
 
+        // The takeover's faults have made the network lose chunks again, even if it was skipped.
+        cluster.Simulation.Network.StallChance = cluster.Simulation.Network.ResetChance = 0;
+
         injected.ForEach(kind => cluster.Probes.Hit($"injected: {kind}"));
         var met = Check(cluster, workloads.FindAll(workload => !early.Contains(workload)), report);
         report.Pairs = [.. report.Pairs.Union(Pair.Of(met, injected, plan.Layouts))];
