@@ -27,6 +27,9 @@ internal static class SmallLimits
     /// <summary>The rows that let a far copy end within a run's limit. Each page takes a round trip.</summary>
     private const int FarCopiedRows = 16;
 
+    /// <summary>The bursts that hold a far replay's smallest window. With less room, it pauses for seconds after a few hints.</summary>
+    private const int FarBursts = 2;
+
     private static readonly Feature[] WithItems = [Feature.PaxosItems, Feature.RegionalItems, Feature.EventualItems];
 
     private static readonly Feature[] WithFeeds =
@@ -53,6 +56,7 @@ internal static class SmallLimits
             Limit.CoordinatorWindow when features.Intersect(WithItems).Any() => size + ItemsOfRequest,
             Limit.RepairSummary when isFarApart => size + FarSummaryRows,
             Limit.CopiedPage when isFarApart => size + FarCopiedRows,
+            Limit.WriterQueue when isFarApart => size + FarBursts,
             _ => size,
         };
     }
