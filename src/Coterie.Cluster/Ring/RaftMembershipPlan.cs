@@ -56,7 +56,7 @@ public sealed class RaftMembershipPlan
             return null;
         }
 
-        var plan = new RaftMembershipPlan(metadata, layout, isAlive);
+        var plan = new RaftMembershipPlan(metadata, layout.Lasting(metadata), isAlive);
         plan.ReplaceLeaving();
         var division = plan._moves.Count == 0 ? plan.Resize() : null;
         if (division is null && plan._moves.Count == 0 && layout.Groups.Values.All(static roster => roster.IsAtRest))

@@ -100,9 +100,24 @@ public sealed class RaftMembershipPlanTests
         Assert.All(settled.Ring.Leaders!.Groups.Values, static roster => Assert.Equal(3, roster.In(roster.Present).Count()));
     }
 
+    /// <summary>Such a keyspace is laid out by the tokens again after each change, which undoes whatever was planned for it.</summary>
+    [Theory]
+    [InlineData(3, 6, 3)]
+    [InlineData(4, 8, 3)]
+    [InlineData(4, 8, 5)]
+    [InlineData(4, 5, 1)]
+    public void A_keyspace_without_tables_causes_no_endless_changes(int before, int after, int copies)
+    {
+        var empty = new KeyspaceSchema("empty", new SimpleStrategy(copies)) { Consistency = KeyspaceConsistency.Global };
+
+        var settled = Settle(Apply(Cluster(before, after), new CreateKeyspace(empty, false)));
+
+        Assert.Equal(after, Loads(settled).Count);
+    }
+
     private static ClusterMetadata Asked(ClusterMetadata cluster, string keyspace, ReplicationStrategy copies) => Apply(cluster, new AlterKeyspace(keyspace, false, copies, null, null));
 
-    private static TableSchema Table(string keyspace, string name) =>
+    internal static TableSchema Table(string keyspace, string name) =>
         new(keyspace, name, Guid.Empty, new StorageId(1),
         [new ColumnSchema("k", ColumnKind.PartitionKey, CqlTypeParser.Parse("int"), 0, false, default)], TableOptions.Default);
 

@@ -144,6 +144,7 @@ public sealed class RaftMembershipRulesTests
         ClusterMetadata cluster, string name, ReplicationStrategy replication, ImmutableArray<GroupSpan> spans)
     {
         var keyspace = new KeyspaceSchema(name, replication) { Consistency = KeyspaceConsistency.Global };
+        keyspace = keyspace with { Tables = keyspace.Tables.Add("t", RaftMembershipPlanTests.Table(name, "t")) };
         var layout = cluster.Ring.Leaders! with { Keyspaces = cluster.Ring.Leaders.Keyspaces.Add(name, spans) };
         return cluster with { Keyspaces = cluster.Keyspaces.Add(name, keyspace), Ring = cluster.Ring with { Leaders = layout } };
     }

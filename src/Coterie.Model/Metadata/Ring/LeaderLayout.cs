@@ -28,7 +28,7 @@ public sealed record LeaderLayout(ImmutableSortedDictionary<GroupId, RaftRoster>
     /// <summary>Updates the layout: removes keyspaces that no longer exist, and lays out keyspaces without tables by the current tokens.</summary>
     public LeaderLayout After(ClusterMetadata metadata)
     {
-        var layout = this with { Keyspaces = Keyspaces.RemoveRange(Keyspaces.Keys.Where(name => !IsKept(metadata, name))) };
+        var layout = Lasting(metadata);
         foreach (var keyspace in metadata.Stored.Values.Where(keyspace => keyspace.IsLeaderBased && !layout.Keyspaces.ContainsKey(keyspace.Name)))
         {
             var nodes = metadata.Nodes.Values.Where(node => !metadata.Ring.Leaving.Contains(node.Id));
@@ -40,6 +40,10 @@ public sealed record LeaderLayout(ImmutableSortedDictionary<GroupId, RaftRoster>
         layout = layout with { Groups = layout.Groups.Where(pair => kept.Contains(pair.Key)).ToImmutableSortedDictionary(static pair => pair.Key, pair => layout.WithParent(pair.Value, kept)) };
         return IsSame(layout) ? this : layout;
     }
+
+    /// <summary>The layout of the keyspaces that have tables. A move or a split for any other would be undone by the next change.</summary>
+    public LeaderLayout Lasting(ClusterMetadata metadata) =>
+        this with { Keyspaces = Keyspaces.RemoveRange(Keyspaces.Keys.Where(name => !IsKept(metadata, name))) };
 
     /// <summary>The keyspaces with a range in any of these groups.</summary>
     public IEnumerable<string> KeyspacesOf(IEnumerable<GroupId> groups)
