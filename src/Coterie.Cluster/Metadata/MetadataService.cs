@@ -302,7 +302,7 @@ public sealed class MetadataService : IMetadataView, IMetadataChanger, IEpochGat
                 if (!mustWait && await LossAsync(applied, _time.GetElapsedTime(began) >= TakeOverDelay) is { } until)
                 {
                     HasFencedPredecessor = until > 0 && Current.Nodes.GetValueOrDefault(_self.Id)?.ReplacedAt.Value == until;
-                    await _recovery.ResolveAsync(until);
+                    await ResolveAsync(until);
                     _logger.Recalled(until);
                     StopIfReplaced();
                 }
@@ -312,9 +312,25 @@ public sealed class MetadataService : IMetadataView, IMetadataChanger, IEpochGat
                 }
             }
         }
-        catch (Exception problem) when (problem is IOException or OperationCanceledException)
+        catch (OperationCanceledException)
         {
-            // The node is stopping or the store cannot write: abstain until the next start.
+            // The node is stopping, and abstains until its next start.
+        }
+    }
+
+    /// <summary>Stores the epoch from which this node may vote again. It waits for space if the disk is full.</summary>
+    private async Task ResolveAsync(long until)
+    {
+        while (_recovery.IsUnresolved)
+        {
+            try
+            {
+                await _recovery.ResolveAsync(until);
+            }
+            catch (IOException)
+            {
+                await Task.Delay(RecallPause, _time, _stopping.Token);
+            }
         }
     }
 
