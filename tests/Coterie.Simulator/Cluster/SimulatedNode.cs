@@ -98,6 +98,12 @@ public sealed class SimulatedNode
     /// <summary>Whether an operator moves an old store away if it is held only for the writes that it took.</summary>
     public bool GivesUpUncheckedWrites { get; set; }
 
+    /// <summary>
+    /// Whether another disk was lost after this one was reverted. The two nodes can then wait for each other, so an operator moves the
+    /// old store away if it stays held.
+    /// </summary>
+    public Func<bool> IsAnotherDiskLost { get; set; } = static () => false;
+
     public string Datacenter { get; internal set; }
 
     /// <summary>The rack that the next process is configured with.</summary>
@@ -413,9 +419,12 @@ public sealed class SimulatedNode
 
     private async Task MoveHeldStoreAwayAsync(CoterieNode node, TimeProvider time)
     {
-        while (node.StoreHold?.Kind != StoreHoldKind.OldAndReplaceable)
+        const int PatienceSeconds = 30;
+        var heldSeconds = 0;
+        while (node.StoreHold?.Kind != StoreHoldKind.OldAndReplaceable && !(heldSeconds > PatienceSeconds && IsAnotherDiskLost()))
         {
             await Task.Delay(TimeSpan.FromSeconds(1), time);
+            heldSeconds = node.StoreHold is null ? 0 : heldSeconds + 1;
         }
 
         _probes.Hit("old store moved away by the operator");

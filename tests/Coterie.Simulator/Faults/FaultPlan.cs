@@ -410,7 +410,8 @@ public sealed class FaultPlan
         node.RestoreDisk(disk);
         node.GivesUpUncheckedWrites = true;
         _losses.NoteEmptied(node);
-        _cluster.DisksLost++;
+        var lost = ++_cluster.DisksLost;
+        node.IsAnotherDiskLost = () => _cluster.DisksLost > lost;
         _copy = null;
         Note($"reverted the disk of {node.Machine.Name} to {taken}");
         if (!returnsLater)
