@@ -80,8 +80,9 @@ public sealed class RaftMembershipPlan
     {
         foreach (var (group, roster) in _layout.Groups.Where(one => one.Value.IsAtRest && !_layout.IsDividing(one.Key)))
         {
-            var keyspaces = _layout.Keyspaces.Where(pair => pair.Value.Any(span => span.Group == group)).Select(pair => _metadata.Stored[pair.Key]).ToList();
-            var lacking = keyspaces.FirstOrDefault(keyspace => Missing(keyspace, roster).Count > 0);
+            // A keyspace without tables needs no members, but it still keeps a group that it shares from being resized.
+            var keyspaces = _metadata.Ring.Leaders!.KeyspacesOf([group]).Select(name => _metadata.Stored[name]).ToList();
+            var lacking = keyspaces.Find(keyspace => _layout.Keyspaces.ContainsKey(keyspace.Name) && Missing(keyspace, roster).Count > 0);
             if (lacking is null || _moves.Count >= MovesMax)
             {
                 continue;
@@ -269,8 +270,8 @@ public sealed class RaftMembershipPlan
         return candidates.FirstOrDefault();
     }
 
-    private bool KeepsToDatacenters(GroupId group) => _layout.Keyspaces.Any(pair =>
-        _metadata.Stored.GetValueOrDefault(pair.Key)?.Replication is NetworkTopologyStrategy && pair.Value.Any(span => span.Group == group));
+    private bool KeepsToDatacenters(GroupId group) => _layout.KeyspacesOf([group]).Any(name =>
+        _metadata.Stored[name] is { Replication: NetworkTopologyStrategy } or { RequestedReplication: NetworkTopologyStrategy });
 
     /// <summary>How many group members would share a machine with the node if it replaced the given member, and how many a rack.</summary>
     private (int OnMachine, int InRack) MatesOf(RaftRoster roster, NodeId replaced, NodeId node)

@@ -92,6 +92,16 @@ public sealed class RaftMembershipPlanTests
         Assert.All(layout.Keyspaces["bank"], span => Assert.Equal(3, layout.Groups[span.Group].In(layout.Groups[span.Group].Present).Count()));
     }
 
+    [Fact]
+    public void A_keyspace_can_change_its_replication_factor_beside_one_without_tables()
+    {
+        var empty = new KeyspaceSchema("empty", new SimpleStrategy(3)) { Consistency = KeyspaceConsistency.Global };
+
+        var settled = Settle(Asked(Apply(Cluster(4, 4), new CreateKeyspace(empty, false)), "bank", new SimpleStrategy(4)));
+
+        Assert.Equal((new SimpleStrategy(4), null), (settled.Keyspaces["bank"].Replication, settled.Keyspaces["bank"].PendingReplication));
+    }
+
     /// <summary>The keyspace was created while the cluster had one node.</summary>
     [Fact]
     public void Missing_replicas_are_added_once_there_are_enough_nodes()

@@ -122,6 +122,18 @@ public sealed class RaftMembershipRulesTests
         Assert.Equal([new(Group(0), Id(1), Id(4))], Moves(Node1Leaving(cluster)));
     }
 
+    /// <summary>The pending change would move the member back, and so on for as long as it is pending.</summary>
+    [Fact]
+    public void A_successor_stays_in_the_data_centre_once_NetworkTopologyStrategy_is_requested()
+    {
+        var cluster = Cluster([.. Nodes(3), Node(4, "dc2")], Three, "123");
+        var asked = cluster.Keyspaces["bank"] with { PendingReplication = TestStrategies.Topology(("dc1", 3)) };
+
+        var moves = Moves(Node1Leaving(cluster with { Keyspaces = cluster.Keyspaces.SetItem("bank", asked) }));
+
+        Assert.DoesNotContain(moves, static move => move.To == Id(4));
+    }
+
     private static MembershipChange? Next(ClusterMetadata cluster) => RaftMembershipPlan.Next(cluster, static _ => true);
 
     private static MemberMove[] Moves(ClusterMetadata cluster) =>
