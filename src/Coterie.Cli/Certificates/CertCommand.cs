@@ -141,6 +141,7 @@ internal static class CertCommand
             writer.WriteLine(certificate.ExportCertificatePem());
         }
 
-        Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{file}.pem and {file}.key, valid until {certificate.NotAfter:yyyy-MM-dd}"));
+        Console.WriteLine(
+            string.Create(CultureInfo.InvariantCulture, $"{file}.pem and {file}.key, valid until {certificate.NotAfter:yyyy-MM-dd}"));
     }
 }
