@@ -135,7 +135,7 @@ internal static class CertCommand
     private static void Write(X509Certificate2 certificate, string file)
     {
         using var key = certificate.GetECDsaPrivateKey()!;
-        PrivateFile.Create($"{file}.key", key.ExportPkcs8PrivateKeyPem() + Environment.NewLine);
+        PrivateFile.Write($"{file}.key", key.ExportPkcs8PrivateKeyPem() + Environment.NewLine);
         using (var writer = new StreamWriter(new FileStream($"{file}.pem", FileMode.CreateNew, FileAccess.Write)))
         {
             writer.WriteLine(certificate.ExportCertificatePem());

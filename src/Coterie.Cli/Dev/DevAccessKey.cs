@@ -23,7 +23,7 @@ internal static class DevAccessKey
             {
                 variables = AccessKeyClient.Variables(await service.CreateAsync(role));
                 File.Delete(file);
-                PrivateFile.Create(file, $"{string.Join('\n', variables)}\n");
+                PrivateFile.Write(file, $"{string.Join('\n', variables)}\n");
             }
 
             return $"DynamoDB's clients sign as {role} with {string.Join(' ', variables)}";

@@ -76,7 +76,7 @@ internal static class DevDirectory
         if (!File.Exists(file))
         {
             Directory.CreateDirectory(directory);
-            PrivateFile.Create(file, $"root\n{RandomNumberGenerator.GetHexString(16, lowercase: true)}\n");
+            PrivateFile.Write(file, $"root\n{RandomNumberGenerator.GetHexString(16, lowercase: true)}\n");
         }
 
         return File.ReadAllLines(file) is [var name, var password, ..]

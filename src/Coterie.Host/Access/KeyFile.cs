@@ -31,7 +31,7 @@ public sealed class KeyFile
 
     /// <exception cref="IOException">The file already exists or cannot be created.</exception>
     public static void Create(string path) =>
-        PrivateFile.Create(path, $"{RandomNumberGenerator.GetHexString(2 * KeyBytes, lowercase: true)}\n");
+        PrivateFile.Write(path, $"{RandomNumberGenerator.GetHexString(2 * KeyBytes, lowercase: true)}\n");
 
     /// <exception cref="IOException">The file cannot be read.</exception>
     /// <exception cref="FormatException">The file is not a key file.</exception>

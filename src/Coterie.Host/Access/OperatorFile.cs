@@ -21,7 +21,7 @@ public sealed record OperatorFile(string Admin, string Secret)
         var file = new OperatorFile(admin.ToString(), RandomNumberGenerator.GetHexString(2 * SecretBytes, lowercase: true));
         var path = Path.Combine(dataDirectory, Name);
         File.Delete(path);
-        PrivateFile.Create(path, JsonSerializer.Serialize(file, OperatorJson.Default.OperatorFile));
+        PrivateFile.Write(path, JsonSerializer.Serialize(file, OperatorJson.Default.OperatorFile));
         return file;
     }
 

@@ -1,6 +1,7 @@
 using System.Security.AccessControl;
 using System.Security.Principal;
 using System.Text;
+using Coterie.Storage.Files;
 
 namespace Coterie.Host.Access;
 
@@ -9,24 +10,40 @@ public static class PrivateFile
 {
     /// <summary>Creates a file that is whole or absent after any crash or failure. An empty one would have to be deleted by hand.</summary>
     /// <exception cref="IOException">The file already exists or cannot be created.</exception>
-    public static void Create(string path, string text)
+    public static void Write(string path, string text)
     {
         var temporary = $"{path}.{Path.GetRandomFileName()}";
-        var stream = Open(temporary);
+        var stream = Create(temporary);
         try
         {
             using (stream)
             {
                 stream.Write(Encoding.UTF8.GetBytes(text));
-                stream.Flush(flushToDisk: true);
             }
 
+            DurableFile.Sync(temporary);
             File.Move(temporary, path, overwrite: false);
         }
         finally
         {
             File.Delete(temporary);
         }
+    }
+
+    /// <exception cref="IOException">The file already exists or cannot be created.</exception>
+    public static FileStream Create(string path)
+    {
+        if (!OperatingSystem.IsWindows())
+        {
+            var mode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+            return new(path, new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write, UnixCreateMode = mode });
+        }
+
+        using var owner = WindowsIdentity.GetCurrent();
+        var access = new FileSecurity();
+        access.SetAccessRuleProtection(isProtected: true, preserveInheritance: false);
+        access.AddAccessRule(new FileSystemAccessRule(owner.User!, FileSystemRights.FullControl, AccessControlType.Allow));
+        return new FileInfo(path).Create(FileMode.CreateNew, FileSystemRights.Modify, FileShare.Read, 4096, FileOptions.None, access);
     }
 
     /// <summary>Creates a directory that other accounts cannot read, because it will contain password hashes.</summary>
@@ -42,20 +59,5 @@ public static class PrivateFile
             var owner = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
             Directory.CreateDirectory(path, owner | UnixFileMode.GroupRead | UnixFileMode.GroupExecute | further);
         }
-    }
-
-    private static FileStream Open(string path)
-    {
-        if (!OperatingSystem.IsWindows())
-        {
-            var mode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
-            return new(path, new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write, UnixCreateMode = mode });
-        }
-
-        using var owner = WindowsIdentity.GetCurrent();
-        var access = new FileSecurity();
-        access.SetAccessRuleProtection(isProtected: true, preserveInheritance: false);
-        access.AddAccessRule(new FileSystemAccessRule(owner.User!, FileSystemRights.FullControl, AccessControlType.Allow));
-        return new FileInfo(path).Create(FileMode.CreateNew, FileSystemRights.Modify, FileShare.Read, 4096, FileOptions.None, access);
     }
 }

@@ -13,9 +13,9 @@ public sealed class PrivateFileTests : IDisposable
     [Fact]
     public void An_existing_file_is_kept_and_nothing_is_left_beside_it()
     {
-        PrivateFile.Create(Secret, "first");
+        PrivateFile.Write(Secret, "first");
 
-        Assert.Throws<IOException>(() => PrivateFile.Create(Secret, "second"));
+        Assert.Throws<IOException>(() => PrivateFile.Write(Secret, "second"));
 
         Assert.Equal(["first"], _directory.GetFiles().Select(static file => File.ReadAllText(file.FullName)));
     }
@@ -23,7 +23,7 @@ public sealed class PrivateFileTests : IDisposable
     [Fact]
     public void A_failure_after_the_file_was_opened_leaves_no_empty_file()
     {
-        Assert.Throws<ArgumentNullException>(() => PrivateFile.Create(Secret, null!));
+        Assert.Throws<ArgumentNullException>(() => PrivateFile.Write(Secret, null!));
 
         Assert.Empty(_directory.GetFiles());
     }

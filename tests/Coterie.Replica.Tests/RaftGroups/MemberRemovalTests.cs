@@ -56,7 +56,7 @@ public sealed class MemberRemovalTests
         Assert.Equal(3, VotersAt(_leader));
     }
 
-    private static int VotersAt(TestMember member) => member.Member.Copy.Membership.Voters.Count();
+    private static int VotersAt(TestMember member) => member.Member.Copy.Membership.Voters.Length;
 
     private void Remove(params TestMember[] members)
     {
