@@ -103,6 +103,9 @@ public sealed class RepairService : BackgroundLoop
         _pages.Dispose();
     }
 
+    private bool IsStored(StorageId id) =>
+        _parts.Cluster.Metadata.Current.Stored.Values.Any(keyspace => keyspace.Tables.Values.Any(table => table.StorageId == id));
+
     private List<RepairTarget> Targets() => RepairTarget.DrivenBy(_parts.Cluster.Self, _parts.Cluster.Metadata.Current, _parts.Cluster.Maps);
 
     protected override async Task RunAsync()
@@ -330,6 +333,9 @@ public sealed class RepairService : BackgroundLoop
         for (var attempt = 1; ; attempt++)
         {
             await CompareAsync(target, part, run.DryRun, rowsPerSecond: null, awaitsHints: false);
+
+            // A table that was discarded since the run began has nothing left to repair.
+            part.Failure = part.Failure is not null && IsStored(target.Table.StorageId) ? part.Failure : null;
             if (part.Failure is null || attempt == AttemptsMax || !_parts.Cluster.Liveness.IsAlive(target.Peer))
             {
                 break;
