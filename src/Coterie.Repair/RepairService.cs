@@ -333,9 +333,12 @@ public sealed class RepairService : BackgroundLoop
         for (var attempt = 1; ; attempt++)
         {
             await CompareAsync(target, part, run.DryRun, rowsPerSecond: null, awaitsHints: false);
+            if (part.Failure is not null && !IsStored(target.Table.StorageId))
+            {
+                // The table was discarded since the run began, so there is nothing left to repair.
+                part.Failure = null;
+            }
 
-            // A table that was discarded since the run began has nothing left to repair.
-            part.Failure = part.Failure is not null && IsStored(target.Table.StorageId) ? part.Failure : null;
             if (part.Failure is null || attempt == AttemptsMax || !_parts.Cluster.Liveness.IsAlive(target.Peer))
             {
                 break;

@@ -3,6 +3,7 @@ using System.Net;
 using System.Text.RegularExpressions;
 using Coterie.Clients;
 using Coterie.Clients.Nodes;
+using Coterie.Clients.Requests;
 using Coterie.Simulator.Cluster;
 using Coterie.Simulator.Kernel;
 using Microsoft.Extensions.Logging;
@@ -73,7 +74,7 @@ public sealed partial class DotNetClients(SimulatedCluster cluster, ClientKind k
                     await changes();
                     return;
                 }
-                catch (Exception e) when (e is NotAppliedException or UnknownOutcomeException)
+                catch (Exception e) when (e.IsOutage())
                 {
                     await Task.Delay(TimeSpan.FromMilliseconds(100), process.Time);
                 }
