@@ -263,7 +263,7 @@ public sealed class SimulatedCluster
 
         foreach (var keyspace in metadata.Keyspaces.Values)
         {
-            if (keyspace.Replication is NetworkTopologyStrategy { ReplicationFactors: var factors }
+            if (keyspace.RequestedReplication is NetworkTopologyStrategy { ReplicationFactors: var factors }
                 && factors.ContainsKey(datacenter) != hasCopies)
             {
                 var altered = hasCopies ? factors.Add(datacenter, Math.Min(staying, factors.Values.Max())) : factors.Remove(datacenter);
