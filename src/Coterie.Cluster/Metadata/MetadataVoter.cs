@@ -14,8 +14,8 @@ namespace Coterie.Cluster.Metadata;
 internal sealed class MetadataVoter(
     MetadataIdentity self, MetadataLog log, MetadataCatchUp catchUp, DurableAcceptor acceptor, VoterRecovery recovery, ILiveness liveness, ILogger logger) : IAsyncDisposable
 {
-    /// <summary>The target size of a pull reply.</summary>
-    private const int AnswerBytesWanted = 1024 * 1024;
+    /// <summary>The target size of a pull reply. It is small enough to cross a narrow link before the catch-up gives up.</summary>
+    private const int AnswerBytesWanted = 128 * 1024;
 
     private readonly TaskCompletionSource _idle = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private int _working = 1;

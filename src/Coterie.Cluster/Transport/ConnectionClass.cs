@@ -9,7 +9,7 @@ public enum ConnectionClass : byte
 
     /// <summary>
     /// Large transfers that can wait: metadata catch-up, hint and batch log replay, anti-entropy, and a Raft group's rows for a member that
-    /// is missing them.
+    /// is missing them. A request's timeout is extended by the time that its body needs on a narrow link, and while a reply is arriving.
     /// </summary>
     Bulk = 2,
 }

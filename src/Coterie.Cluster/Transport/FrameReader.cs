@@ -26,6 +26,7 @@ internal sealed class FrameReader : IFrameReceiver
     private readonly PooledBuffer _inflated = new();
     private readonly FrameInflater _inflater = new();
     private int _frames;
+    private volatile bool _isInsideFrame;
 
     public FrameReader(PipeReader input, IFrameReceiver receiver, TransportCounters counters)
     {
@@ -36,6 +37,9 @@ internal sealed class FrameReader : IFrameReceiver
 
     /// <inheritdoc cref="FrameSplitter.LargeBytes"/>
     public long LargeBytes => _outer.LargeBytes + _inner.LargeBytes;
+
+    /// <summary>Whether a frame has arrived in part.</summary>
+    public bool IsInsideFrame => _isInsideFrame;
 
     /// <summary>Runs until the connection ends.</summary>
     /// <exception cref="MalformedDataException">The bytes are not a valid frame; the connection is unusable.</exception>
@@ -49,6 +53,7 @@ internal sealed class FrameReader : IFrameReceiver
                 var buffer = read.Buffer;
                 _frames = 0;
                 _outer.TakeFrames(ref buffer);
+                _isInsideFrame = !buffer.IsEmpty || _outer.IsGathering || _inner.IsGathering || !_inflated.Span.IsEmpty;
                 _counters.Received(_frames, read.Buffer.Length - buffer.Length);
                 _input.AdvanceTo(buffer.Start, buffer.End);
                 if (read.IsCompleted || read.IsCanceled)

@@ -20,6 +20,9 @@ internal sealed class FrameSplitter(IFrameReceiver receiver)
     /// <summary>The total bytes of frames received in several parts. Rises while such a frame is arriving.</summary>
     public long LargeBytes => Volatile.Read(ref _largeBytes);
 
+    /// <summary>Whether a large frame has arrived in part.</summary>
+    public bool IsGathering => _size > 0;
+
     /// <summary>Passes the complete frames to the receiver. The bytes left in the buffer must start the next call's.</summary>
     /// <returns>The number of frames.</returns>
     /// <exception cref="MalformedDataException">The bytes are not a valid frame.</exception>

@@ -10,8 +10,9 @@ public interface IMessenger
 {
     /// <summary>
     /// Sends one request; <paramref name="body"/> is copied before this returns. Exactly one <see cref="IReplySink.OnReply"/> follows, at
-    /// the latest after <paramref name="timeout"/>. It may run on another thread or before this returns, so the caller must hold no lock
-    /// (tests check that). Never throws for network failures: an unreachable node yields <see cref="ReplyStatus.Unreachable"/>.
+    /// the latest after <paramref name="timeout"/>, which a <see cref="ConnectionClass.Bulk"/> transfer extends. It may run on another
+    /// thread or before this returns, so the caller must hold no lock (tests check that). Never throws for network failures: an unreachable
+    /// node yields <see cref="ReplyStatus.Unreachable"/>.
     /// </summary>
     /// <param name="slot">Returned with the reply, so that one sink can wait for many requests.</param>
     void Send(NodeId target, Verb verb, ReadOnlySpan<byte> body, TimeSpan timeout, IReplySink sink, int slot);

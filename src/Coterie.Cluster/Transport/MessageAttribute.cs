@@ -1,7 +1,7 @@
 namespace Coterie.Cluster.Transport;
 
-/// <summary>Declares how the messenger treats a verb. Part of the wire format: it must never change after release.</summary>
-/// <param name="connection">The connection class that carries the verb.</param>
+/// <summary>Declares how the messenger treats a verb. Its flags are part of the wire format, and never change after release.</summary>
+/// <param name="connection">The connection class on which the verb is sent.</param>
 [AttributeUsage(AttributeTargets.Field)]
 internal sealed class MessageAttribute(ConnectionClass connection = ConnectionClass.Requests) : Attribute
 {

@@ -1,4 +1,5 @@
 using System.Net;
+using Coterie.Model.Time;
 
 namespace Coterie.Cluster.Transport;
 
@@ -9,6 +10,9 @@ namespace Coterie.Cluster.Transport;
 /// <remarks>Invariant: when <see cref="RunAsync"/> ends, every request sent through the session has been completed.</remarks>
 internal sealed class PeerSession(TransportContext context, PeerLink link, IPEndPoint remote, HeldRequests held) : IFrameReceiver
 {
+    /// <summary>How often a bulk connection's requests are checked for expiry while a reply is arriving.</summary>
+    private static readonly TimeSpan ArrivalInterval = TimeSpan.FromMilliseconds(500);
+
     private readonly FrameSender _writer = new(context.Clock, context.Counters, context.Options.QueuedBytesMax);
     private readonly PendingRequests _pending = new(context.Options.InFlightMax);
     private FrameReader? _reader;
@@ -47,6 +51,7 @@ internal sealed class PeerSession(TransportContext context, PeerLink link, IPEnd
 
     public void Send(Verb verb, ReadOnlySpan<byte> body, TimeSpan timeout, IReplySink sink, int slot, long now, Epoch placed)
     {
+        timeout += link.Class == ConnectionClass.Bulk ? TransferTime.OnNarrowLink(body.Length) : TimeSpan.Zero;
         var result = _pending.TryAdd(sink, slot, context.Clock.After(now, timeout), out var id);
         if (result == AppendResult.Appended)
         {
@@ -66,9 +71,11 @@ internal sealed class PeerSession(TransportContext context, PeerLink link, IPEnd
     /// closes its connections, and a newer connection to the same peer does not show that this connection works.</summary>
     public long TakeExpired(long now, List<PendingReply> into)
     {
+        // A retry would only queue a second copy behind the reply that is arriving, so on a narrow link none would ever be in time.
+        var waitsForReply = link.Class == ConnectionClass.Bulk && Volatile.Read(ref _reader) is { IsInsideFrame: true } && _pending.IsDue(now);
         var before = into.Count;
-        var next = _pending.TakeExpired(now, into);
-        if (into.Count > before && IsEstablished && IsDead(now))
+        var next = waitsForReply ? context.Clock.After(now, ArrivalInterval) : _pending.TakeExpired(now, into);
+        if ((waitsForReply || into.Count > before) && IsEstablished && IsDead(now))
         {
             Abort();
         }

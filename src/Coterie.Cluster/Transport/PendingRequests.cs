@@ -73,6 +73,9 @@ internal sealed class PendingRequests(int countMax)
         return false;
     }
 
+    /// <summary>Whether a request's deadline may be at or before <paramref name="now"/>.</summary>
+    public bool IsDue(long now) => Volatile.Read(ref _earliest) <= now;
+
     /// <summary>Removes all requests whose deadline is at or before <paramref name="now"/>. Cheap if there are none.</summary>
     /// <returns>A lower bound on the remaining deadlines.</returns>
     public long TakeExpired(long now, List<PendingReply> into)

@@ -222,6 +222,7 @@ public enum Verb : byte
     PartitionReview = 83,
 
     /// <summary>Fetches a replica's Paxos state of a partition, for another replica that has lost its store.</summary>
+    [Message(ConnectionClass.Bulk)]
     PartitionRecall = 84,
 
     /// <summary>Commits and applies the Paxos proposal that the replica has already accepted.</summary>

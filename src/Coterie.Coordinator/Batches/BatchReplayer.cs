@@ -250,8 +250,7 @@ public sealed class BatchReplayer(
         var status = ReplyStatus.Unreachable;
         if (cluster.Liveness.IsAlive(replica))
         {
-            var timeout = ReplyTimeout + TransferTime.OnNarrowLink(mutation.Length);
-            (_, status, _) = await cluster.Messenger.AskAsync(replica, Verb.Replay, mutation.Span, timeout, placed, CancellationToken.None);
+            (_, status, _) = await cluster.Messenger.AskAsync(replica, Verb.Replay, mutation.Span, ReplyTimeout, placed, default);
         }
 
         return status switch

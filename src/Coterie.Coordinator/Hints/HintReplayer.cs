@@ -243,10 +243,9 @@ public sealed class HintReplayer : BackgroundLoop
 
         async Task<bool> TrySendAsync(int hint)
         {
-            var timeout = ReplyTimeout + TransferTime.OnNarrowLink(mutations[hint].Length);
             foreach (var source in routes[hint]!.Value.Sources.Where(_cluster.Liveness.IsAlive))
             {
-                var reply = await _cluster.Messenger.AskAsync(source, Verb.Replay, mutations[hint].Span, timeout, placed, default);
+                var reply = await _cluster.Messenger.AskAsync(source, Verb.Replay, mutations[hint].Span, ReplyTimeout, placed, default);
                 if (reply.Status is ReplyStatus.Ok or ReplyStatus.Stale)
                 {
                     return true;

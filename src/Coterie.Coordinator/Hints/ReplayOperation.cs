@@ -1,6 +1,5 @@
 using Coterie.Cluster.Transport;
 using Coterie.Model.Threading;
-using Coterie.Model.Time;
 
 namespace Coterie.Coordinator.Hints;
 
@@ -69,8 +68,7 @@ internal sealed class ReplayOperation(
         while (TakeNext(out var index))
         {
             Interlocked.Add(ref _sentBytes, mutations[index].Length);
-            var wait = timeout + TransferTime.OnNarrowLink(mutations[index].Length);
-            messenger.Send(target, Verb.Replay, mutations[index].Span, wait, this, index, placed);
+            messenger.Send(target, Verb.Replay, mutations[index].Span, timeout, this, index, placed);
         }
     }
 

@@ -33,7 +33,6 @@ internal sealed class MemberRestore : IAsyncDisposable
     private int _ticksToFetch;
     private int _ticksToAsk;
     private int _sources;
-    private int _timeouts;
     private Task _fetching = Task.CompletedTask;
     private Task _asking = Task.CompletedTask;
     private Task _ending = Task.CompletedTask;
@@ -139,7 +138,7 @@ internal sealed class MemberRestore : IAsyncDisposable
 
         GroupLog.Fetching(_parts.Logger, _group, source);
         var least = Math.Max(_core.Log.Applied, position?.Index ?? 0);
-        _fetching = FetchAsync(new RowsFetch(_parts, _group, source, least, _timeouts), removal, position);
+        _fetching = FetchAsync(new RowsFetch(_parts, _group, source, least), removal, position);
     }
 
     /// <summary>Picks the node to fetch from: the leader if that is another node, else the other members in turn.</summary>
@@ -169,11 +168,10 @@ internal sealed class MemberRestore : IAsyncDisposable
         {
             if (stamp is { } fetched && _position == position)
             {
-                (_fetched, _timeouts) = ((position, fetched), 0);
+                _fetched = (position, fetched);
             }
             else
             {
-                _timeouts += fetch.HasTimedOut ? 1 : 0;
                 Failed(position);
             }
         }

@@ -5,7 +5,7 @@ using Coterie.Simulator.Workloads;
 namespace Coterie.Simulator.Tests.Leaders;
 
 /// <summary>Raft groups on links where one message or page takes seconds to arrive.</summary>
-public sealed class NarrowLinkTests
+public sealed class NarrowRaftLinkTests
 {
     private const int Rows = 60;
     private const int RowBytes = 10_000;
