@@ -9,6 +9,17 @@ public static class Tasks
     public static ConfiguredTaskAwaitable EndOf(Task task) =>
         task.ConfigureAwait(ConfigureAwaitOptions.ContinueOnCapturedContext | ConfigureAwaitOptions.SuppressThrowing);
 
+    /// <summary>
+    /// Awaits tasks that run their continuations asynchronously, as those of writes do. For them, <c>Task.WhenAll</c> would use the pool.
+    /// </summary>
+    public static async Task AllOf(IReadOnlyList<Task> tasks)
+    {
+        foreach (var task in tasks)
+        {
+            await task;
+        }
+    }
+
     /// <summary>Runs work asynchronously, without blocking the caller: on the thread pool, or on a simulation's scheduler.</summary>
     public static async Task RunAsync(Func<Task> work)
     {

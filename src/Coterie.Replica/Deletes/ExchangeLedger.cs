@@ -1,5 +1,6 @@
 using Coterie.Cluster.Ring;
 using Coterie.Model.Deletes;
+using Coterie.Model.Threading;
 using Coterie.Model.Time;
 
 namespace Coterie.Replica.Deletes;
@@ -177,7 +178,7 @@ public sealed class ExchangeLedger
             }
         }
 
-        await Task.WhenAll(durable);
+        await Tasks.AllOf(durable);
         return waited;
     }
 

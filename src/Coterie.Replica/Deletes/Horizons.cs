@@ -1,5 +1,6 @@
 using Coterie.Cluster.Metadata.View;
 using Coterie.Cluster.Ring;
+using Coterie.Model.Threading;
 using Coterie.Model.Time;
 using Coterie.Storage;
 using Coterie.Storage.Writer;
@@ -102,11 +103,7 @@ public sealed class Horizons
             Index.Reload();
         }
 
-        // Await the tasks one by one, since Task.WhenAll would leave the node's scheduler.
-        foreach (var one in durable)
-        {
-            await one;
-        }
+        await Tasks.AllOf(durable);
     }
 
     /// <summary>Records the loss of the whole store. Call it on the new store, before the node resumes its identity.</summary>
