@@ -56,7 +56,8 @@ internal static class UpkeepFindings
                 Kind = FindingKinds.NotCompared,
                 Effect = $"Replicas {Risk}",
                 Cause = $"Repair:Enabled is false on {List(idle)}",
-                Next = "Remove that setting, and restart the node. Until then, run `coterie repair` regularly.",
+                Next = "Remove that setting, and restart the node. Until then, run `coterie repair` regularly. "
+                    + "Joins, leaves and the refill of a lost disk may not finish meanwhile.",
             };
         }
 
