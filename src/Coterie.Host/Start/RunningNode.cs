@@ -21,6 +21,7 @@ using Coterie.Host.ObjectStores;
 using Coterie.Host.Telemetry;
 using Coterie.Model.Metadata;
 using Coterie.Model.Rows;
+using Coterie.Model.Threading;
 using Coterie.Node;
 using Coterie.Node.Runtime;
 using Coterie.Replica.Stores;
@@ -39,6 +40,9 @@ namespace Coterie.Host.Start;
 internal sealed partial class RunningNode : IAsyncDisposable
 {
     private static readonly TimeSpan ReplaceablePoll = TimeSpan.FromSeconds(1);
+
+    /// <summary>How long a node whose join was called off still answers at its admin address, which <c>coterie leave</c> polls.</summary>
+    private static readonly TimeSpan AfterCancelledJoin = TimeSpan.FromSeconds(5);
 
     private readonly BcryptHasher _hasher = new();
     private readonly FirstRole _firstRole;
@@ -243,7 +247,7 @@ internal sealed partial class RunningNode : IAsyncDisposable
         HostOptions options, DataDirectory directory, ILoggerFactory logging, CancellationToken stop, bool isService = false,
         TestRig? rig = null, Action<string>? giveUp = null)
     {
-        var running = new RunningNode(options, directory, logging, rig, giveUp);
+        var (running, wasMember) = (new RunningNode(options, directory, logging, rig, giveUp), directory.HasBeenMember);
         try
         {
             await running._admin.StartAsync(stop);
@@ -254,7 +258,7 @@ internal sealed partial class RunningNode : IAsyncDisposable
 
             if (isService && ServiceManager.IsListening)
             {
-                var (node, wasMember) = (running._node, directory.HasBeenMember);
+                var node = running._node;
                 var report = new ServiceReport(running._time, ServiceManager.Notify);
                 running._statusLine = new ServiceStatusLine(() => node.Status, () => wasMember && !AdminRoutes.IsReady(node, options), report);
                 node.Supervise(running._statusLine);
@@ -273,8 +277,13 @@ internal sealed partial class RunningNode : IAsyncDisposable
             running._telemetry?.Start(options);
             return running;
         }
-        catch (Exception)
+        catch (Exception failure)
         {
+            if (failure is LeftClusterException && !wasMember)
+            {
+                await Tasks.EndOf(Task.Delay(AfterCancelledJoin, running._time, stop));
+            }
+
             await running.DisposeAsync();
             if (running._node.Failed is
                 {
