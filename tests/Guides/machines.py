@@ -10,6 +10,7 @@ import pathlib
 import random
 import re
 import shlex
+import shutil
 import subprocess
 import time
 from collections.abc import Callable
@@ -154,6 +155,14 @@ class Machine:
         if self.process is not None:
             self.process.kill()
             self.wait_for_exit()
+
+    def copy_volume(self) -> pathlib.Path:
+        """A snapshot of the stopped machine's volume."""
+        return shutil.copytree(self.data, self.folder / "snapshot")
+
+    def restore_volume(self, snapshot: pathlib.Path) -> None:
+        shutil.rmtree(self.data)
+        shutil.copytree(snapshot, self.data)
 
     def _run(self, command: str, words: list[str], answer: str, folder: pathlib.Path) -> subprocess.CompletedProcess:
         if words[0].isupper():

@@ -6,14 +6,22 @@ import re
 DOCS = pathlib.Path(__file__).resolve().parents[2] / "docs"
 
 # A line of an indented or a fenced block that a reader is meant to type. Other lines there are output or configuration.
-TYPED = re.compile(r"(\$ |cqlsh> |(\./)?coterie [a-z]|mv |(ALTER|CREATE|DROP|TRUNCATE|INSERT|UPDATE|DELETE|SELECT|GRANT) )")
+TYPED = re.compile(
+    r"\$ |cqlsh> |(\./)?coterie [a-z]|(mv|helm|kubectl|docker|podman) |(ALTER|CREATE|DROP|TRUNCATE|INSERT|UPDATE|DELETE|SELECT|GRANT|COPY) ")
+
+# A command that a sentence tells the reader to run.
+TOLD = re.compile(r"\b[Rr]un `(coterie [^`]+)`")
 
 
 class Page:
-    def __init__(self, path: pathlib.Path):
+    """A page, or only its section with the given heading."""
+
+    def __init__(self, path: pathlib.Path, section: str | None = None):
         self.path = path
         self._text = path.read_text()
-        self.untaken = list(self._steps())
+        if section is not None:
+            [self._text] = [text for text in self._text.split("\n## ") if text.startswith(section + "\n")]
+        self.untaken = [*self._steps(), *TOLD.findall(self._text)]
 
     def step(self, part: str) -> str:
         """The first step not yet taken that contains this text. Steps in blocks come before commands within sentences."""
@@ -29,6 +37,12 @@ class Page:
         """Marks a step as one that cannot run here."""
         assert because
         self.untaken.remove(next(step for step in self.untaken if part in step))
+
+    def leave(self, *sections: str) -> None:
+        """Leaves the steps of these sections to other tests, which name the section in their marker."""
+        for section in sections:
+            for step in Page(self.path, section).untaken:
+                self.untaken.remove(step)
 
     def block(self, part: str) -> str:
         """The fenced block that contains this text, for a script of several lines. Its steps count as taken."""

@@ -2,10 +2,16 @@
 
 import boto3
 import botocore.config
-from machines import Machine, until
+from machines import Machine, start, until
 
 ORDERS = set(range(40))
 ITEM = {"id": {"S": "ann"}, "drink": {"S": "tea"}}
+
+# The settings with which a replica gets a write that it has missed only from a read or from a command.
+NO_REPAIRS = {"Hints": {"Window": "0s"}, "Repair": {"Enabled": False}}
+
+# With these, ranges still move and lost disks are refilled, but no routine comparison makes up for a mistake in that.
+RARE_REPAIRS = {"Hints": {"Window": "0s"}, "Repair": {"Interval": "1d"}}
 
 
 def create(machine: Machine, copies: str = "'dc1': 3", keyspace: str = "shop", table: str = "orders", leader: bool = False) -> None:
@@ -49,11 +55,11 @@ def dynamodb(machine: Machine, key: str = "any", secret: str = "any"):
         aws_access_key_id=key, aws_secret_access_key=secret, config=config)
 
 
-def create_items(client, table: str) -> None:
+def create_items(client, table: str, **options) -> None:
     """Creates a table of DynamoDB's API, with one item."""
     client.create_table(
         TableName=table, BillingMode="PAY_PER_REQUEST", KeySchema=[{"AttributeName": "id", "KeyType": "HASH"}],
-        AttributeDefinitions=[{"AttributeName": "id", "AttributeType": "S"}])
+        AttributeDefinitions=[{"AttributeName": "id", "AttributeType": "S"}], **options)
     client.put_item(TableName=table, Item=ITEM)
 
 
@@ -83,3 +89,14 @@ def ids_of_sole_survivor(survivor: Machine, others: list[Machine]) -> set[int]:
     """The rows that one node stores itself. The other machines are killed for that."""
     lose([survivor], *others)
     return ids(survivor, level="ONE")
+
+
+def ids_without(machine: Machine, others: list[Machine]) -> set[int]:
+    """The rows that can be read while the other machines are down. A read at ALL would hide a copy that is missing."""
+    found = ids_of_sole_survivor(machine, others)
+    start(*others)
+    return found
+
+
+def await_finding(machine: Machine, kind: str) -> None:
+    until(f"status reports {kind}", lambda: kind in [finding["kind"] for finding in machine.status()["findings"]])

@@ -5,16 +5,32 @@ import shutil
 import pytest
 import shop
 from machines import start, until
-from shop import ORDERS
+from shop import NO_REPAIRS, ORDERS, RARE_REPAIRS
 
 pytestmark = pytest.mark.long
 
 
 @pytest.mark.follows("guide/repair.md")
 def test_comparing_replicas(site, page):
-    one, *_ = site.cluster(3)
+    one, two, three = site.cluster(3, **NO_REPAIRS)
     shop.create(one, table="cart")
-    assert "0 rows different, nothing sent (dry run)" in one.type(page.step("coterie repair shop"))
+    dry_run = page.step("coterie repair shop")
+    assert " 0 rows different, nothing sent (dry run)" in one.type(dry_run)
+
+    shop.lose([one], three)
+    shop.insert(one, {100}, "shop.cart", "QUORUM")
+    start(three)
+    shop.settle(one, 3)
+    page.says("`--dry-run` sends nothing")
+    assert " 0 rows different" not in one.type(dry_run)
+    shop.lose([three], one, two)
+    assert shop.ids(three, "shop.cart", "ONE") == ORDERS
+
+    start(one, two)
+    shop.settle(one, 3)
+    one.type(dry_run.replace(" --dry-run", ""))
+    shop.lose([three], one, two)
+    assert shop.ids(three, "shop.cart", "ONE") == ORDERS | {100}
 
 
 @pytest.mark.follows("guide/repair/lost-disk.md")
@@ -67,37 +83,73 @@ def test_recovering_from_two_lost_disks_of_three(site, page):
     assert shop.ids_of_sole_survivor(one, [two, three]) == ORDERS
 
 
+@pytest.mark.follows("guide/repair/most-disks.md", 'If the log says "No cluster is formed"')
+def test_putting_back_a_store_that_was_set_aside(site, page):
+    machines = site.cluster(3)
+    one, *others = machines
+    shop.create(one)
+    for machine in machines:
+        machine.stop()
+    for machine in machines:
+        (machine.data / "store").rename(machine.data / "store.corrupt-1")
+        machine.begin()
+
+    page.says("A new cluster never replaces the old one automatically.")
+    until("no cluster is formed", lambda: "No cluster is formed" in (one.folder / "log").read_text())
+
+    page.says("Delete the new `store` and rename the old one in its place. The other nodes recover from it.")
+    one.stop()
+    shutil.rmtree(one.data / "store")
+    (one.data / "store.corrupt-1").rename(one.data / "store")
+    one.begin()
+    for machine in machines:
+        machine.wait_until_ready()
+    shop.settle(one, 3)
+    assert shop.ids_of_sole_survivor(others[0], [one, others[1]]) == ORDERS
+
+
 @pytest.mark.follows("guide/repair/old-disk.md")
 def test_choosing_the_data_of_an_old_disk(site, page):
-    one, two = site.cluster(2)
+    page.leave("A store that missed a rollback")
+    one, two = site.cluster(2, **NO_REPAIRS)
     shop.create(one, "'dc1': 2")
+    shop.lose([two], one)
+    shop.insert(two, {200}, level="ONE")
     two.stop()
-    snapshot = shutil.copytree(two.data, site.folder / "snapshot")
+    snapshot = two.copy_volume()
 
     def return_on_snapshot():
         two.stop()
-        shutil.rmtree(two.data)
-        shutil.copytree(snapshot, two.data)
+        two.restore_volume(snapshot)
         two.begin()
         page.says("The node waits for your decision")
-        until("the disk is reported as old", lambda: "old-disk" in [finding["kind"] for finding in one.status()["findings"]])
+        shop.await_finding(one, "old-disk")
 
-    start(two)
+    start(one, two)
     shop.settle(one, 2)
     shop.insert(one, {100})
     # A peer records the position of a node's store at the latest when that node starts.
     two.restart()
     return_on_snapshot()
+
+    # A refill needs comparisons. Until now, they would have spread the snapshot's own row.
+    for machine in (one, two):
+        machine.configure(**RARE_REPAIRS)
+    one.stop()
+    one.begin()
+    page.says("You lose the rows, hints and batches that only this node had, even acknowledged ones.")
+    for part in ("systemctl stop", "mv ", "systemctl start"):
+        two.type(page.step(part))
+    assert shop.ids_without(two, [one]) == ORDERS | {100}
+
+    shop.settle(one, 2)
+    return_on_snapshot()
+    page.says("Keeping this node's rows too")
     for part in ("systemctl stop", "--AcceptOldDisk"):
         two.type(page.step(part))
     two.wait_until_ready()
     shop.settle(one, 2)
-    assert shop.ids(two) == ORDERS | {100}
-
-    return_on_snapshot()
-    for part in ("systemctl stop", "mv ", "systemctl start"):
-        two.type(page.step(part))
-    assert shop.ids_of_sole_survivor(two, [one]) == ORDERS | {100}
+    assert shop.ids(two) == ORDERS | {100, 200}
 
 
 @pytest.mark.follows("guide/upgrade/snapshots.md")
@@ -109,27 +161,3 @@ def test_taking_snapshots(site, page):
     assert all((machine.data / "snapshots" / "before-change").is_dir() for machine in machines)
     machines[0].type(page.step("--clear"))
     assert not any((machine.data / "snapshots" / "before-change").exists() for machine in machines)
-
-
-@pytest.mark.follows("guide/upgrade/roll-back.md")
-def test_rolling_back_a_cluster(site, page):
-    machines = site.cluster(3)
-    one = machines[0]
-    shop.create(one)
-    one.type("coterie snapshot --name before-change")
-    one.rows("DELETE FROM shop.orders WHERE id = 1; CREATE TABLE shop.later (id int PRIMARY KEY)")
-    shop.insert(one, {100})
-
-    steps = [page.step("mv store"), page.step("mv snapshots").replace("before-format-1", "before-change")]
-    for machine in machines:
-        machine.stop()
-    for machine in machines:
-        for step in steps:
-            machine.type(step, folder=machine.data)
-    start(*machines)
-    shop.settle(one, 3)
-    one.type(page.step("coterie repair"))
-
-    page.says("**Everything written after the snapshot is lost**, acknowledged or not: rows, deletes and tables.")
-    assert shop.ids(one) == ORDERS
-    assert not one.tries("SELECT * FROM shop.later")

@@ -4,7 +4,7 @@ import json
 
 import pytest
 import shop
-from machines import until
+from machines import start, until
 
 pytestmark = pytest.mark.long
 
@@ -52,3 +52,23 @@ def test_exporting_and_importing_a_table(site, page):
     page.says("creates the table if it is missing")
     one.type(page.step("coterie import").replace("exports/shop", "exports/back"))
     assert client.scan(TableName="orders", ConsistentRead=True)["Items"] == [shop.ITEM]
+
+
+@pytest.mark.follows("guide/dynamodb/kinds-of-table.md", "The number of copies")
+def test_giving_copies_to_the_nodes_of_a_growing_cluster(site, page):
+    [one] = site.cluster(1, **shop.with_dynamodb(1))
+    client = shop.dynamodb(one)
+    shop.create_items(client, "accounts")
+    shop.create_items(client, "carts", Tags=[{"Key": "coterie:consistency", "Value": "eventual"}])
+    two, three = [site.machine(f"10.0.0.{number}", Join=["10.0.0.1:7000"]) for number in (2, 3)]
+    start(two, three)
+
+    page.says("**Do that when a cluster of one or two nodes grows.**")
+    for keyspace in ("dynamodb WITH", "dynamodb_leaderless WITH"):
+        one.type(page.step(keyspace))
+    shop.settle(one, 3)
+
+    tables = ("dynamodb.accounts", "dynamodb_leaderless.carts")
+    until("all copies are made", lambda: one.tries("coterie status --can-stop"))
+    shop.lose([three], one, two)
+    assert [three.rows(f"SELECT id FROM {table}", "ONE") for table in tables] == [[{"id": "ann"}]] * 2

@@ -5,7 +5,7 @@ import shutil
 import pytest
 import shop
 from machines import start, until
-from shop import ORDERS
+from shop import ORDERS, RARE_REPAIRS
 
 pytestmark = pytest.mark.long
 
@@ -22,25 +22,33 @@ def test_restarting_a_node(site, page):
     page.says("The check exits with 1 if stopping the node [is not safe]")
     shop.lose([one, two], three)
     one.type(restart.split(" && ")[0], status=1)
+    one.type(page.step("--can-stop NODE").replace("NODE", "10.0.0.2"), status=1)
 
 
 @pytest.mark.follows("guide/operate/add-node.md")
 def test_adding_a_node(site, page):
-    first = site.cluster(3)
+    first = site.cluster(3, **RARE_REPAIRS)
     shop.create(first[0])
-    new, join = site.machine("10.0.0.4"), page.step("--join")
+    new, join = site.machine("10.0.0.4", **RARE_REPAIRS), page.step("--join")
     new.type(join)
 
     page.says("A new node serves clients once it has its share of the data.")
     new.wait_until_ready()
-    assert shop.ids(new) == ORDERS
     shop.settle(first[0], 4)
+    assert shop.ids_without(new, first[1:]) == ORDERS
     assert new.address in first[0].type(page.step("coterie status"))
 
     page.says("a node that has joined restarts with the same command")
     new.stop()
     new.type(join)
     new.wait_until_ready()
+
+    unwanted = site.machine("10.0.0.5")
+    unwanted.type(join.replace("10.0.0.4", "10.0.0.5"))
+    until("the node is a member", lambda: len(new.members()) == 5)
+    assert "The node has left" in unwanted.type(page.step("coterie leave"))
+    page.says("It exits with 0, or with 78 if it had no share of the data yet.")
+    assert unwanted.wait_for_exit() in (0, 78)
 
     page.says("New nodes do not add copies.")
     shop.settle(new, 4)
@@ -50,7 +58,7 @@ def test_adding_a_node(site, page):
 
 @pytest.mark.follows("guide/operate/remove-node.md")
 def test_removing_a_live_node(site, page):
-    one, *_, four = site.cluster(4)
+    one, two, three, four = site.cluster(4, **RARE_REPAIRS)
     shop.create(one)
     leave = page.step("coterie leave --contact")
 
@@ -63,7 +71,7 @@ def test_removing_a_live_node(site, page):
     assert "The node has left" in one.type(leave)
     assert four.wait_for_exit() == 0
     shop.settle(one, 3)
-    assert shop.ids(one) == ORDERS
+    assert shop.ids_without(one, [two, three]) == ORDERS
 
     page.says("If a keyspace would have fewer nodes than replicas, the command is refused")
     assert "shop" in one.type("coterie leave", status=1)
@@ -75,18 +83,19 @@ def test_removing_a_live_node(site, page):
 
 @pytest.mark.follows("guide/operate/dead-node.md")
 def test_replacing_and_removing_a_dead_node(site, page):
-    *three, four = site.cluster(4)
+    *three, four = site.cluster(4, **RARE_REPAIRS)
     shop.create(three[0])
     remove = page.step("coterie remove")
     page.says("The command is refused while the node still answers any other node")
     three[0].type(remove + " --yes", status=1)
 
     shop.lose(three, four)
-    new = site.machine("10.0.0.5")
+    new = site.machine("10.0.0.5", **RARE_REPAIRS)
     new.type(page.step("coterie replace"))
     new.wait_until_ready()
     shop.settle(new, 4)
-    assert shop.ids(new) == ORDERS
+    assert shop.ids_without(new, three[1:]) == ORDERS
+    shop.settle(new, 4)
 
     page.says("The others then rebuild the dead node's copies")
     shop.lose(three, new)
@@ -112,6 +121,8 @@ def test_recovering_from_a_lost_majority(site, page):
     shop.settle(four, 3)
     assert shop.ids(four, level="QUORUM") == ORDERS
 
+    page.skip("coterie take-over", because="test_recovering_from_two_lost_disks_of_three runs it without names")
+
 
 @pytest.mark.follows("guide/operate/replication.md")
 def test_changing_the_replication_factor(site, page):
@@ -119,9 +130,52 @@ def test_changing_the_replication_factor(site, page):
     shop.create(one)
 
     page.says("To go from three copies to five")
-    one.type(page.step("ALTER KEYSPACE"))
+    alter = page.step("ALTER KEYSPACE")
+    one.type(alter)
     shop.settle(one, 5)
-    assert shop.ids_of_sole_survivor(one, others) == ORDERS
+    assert shop.ids_without(one, others) == ORDERS
+
+    page.says("When you lower the factor, the extra copies are dropped once the remaining ones have their data.")
+    one.type(alter.replace("5", "1"))
+    shop.settle(one, 5)
+    assert shop.ids(one, level="ONE") == ORDERS
+    shop.lose([one], *others)
+    assert "Unavailable" in one.type("coterie cql --consistency ONE -e 'SELECT id FROM shop.orders'", status=1)
+
+
+@pytest.mark.follows("guide/operate/replication.md")
+def test_leaving_out_a_data_centre(site, page):
+    west, east = site.cluster(2, each=lambda number: {"Datacenter": f"dc{number}"})
+    shop.create(west, "'dc1': 1, 'dc2': 1")
+    read_in_east = "coterie cql --consistency LOCAL_ONE -e 'SELECT id FROM shop.orders'"
+
+    page.says("`replication_factor` [does not change]")
+    alter = page.step("ALTER KEYSPACE")
+    west.type(alter.replace("'dc1': 5", "'replication_factor': 2"))
+    assert west.rows("SELECT replication FROM system_schema.keyspaces WHERE keyspace_name = 'shop'", "ONE")[0]["replication"]["dc2"] == "1"
+    east.type(read_in_east)
+
+    page.says("name each of them: one that is left out loses its copies.")
+    west.type(alter.replace("5", "1"))
+    shop.settle(west, 2)
+    assert "Unavailable" in east.type(read_in_east, status=1)
+    assert shop.ids_of_sole_survivor(west, [east]) == ORDERS
+
+
+@pytest.mark.follows("guide/operate/move-node.md", "Moving a node to another rack")
+def test_moving_a_node_to_another_rack(site, page):
+    *three, four = site.cluster(4, each=lambda number: {"Rack": "a" if number < 3 else "b"}, **RARE_REPAIRS)
+    shop.create(four)
+
+    page.says("Stop the node, change `Rack`, and start it.")
+    four.configure(Rack="c")
+    four.restart()
+    until("the node is in its new rack", lambda: "c" in [member["rack"] for member in three[0].members()])
+    shop.settle(four, 4)
+
+    # As the only node of one of three racks, it has a copy of every row.
+    page.says("Some rows have to move to keep copies in different racks")
+    assert shop.ids_of_sole_survivor(four, three) == ORDERS
 
 
 @pytest.mark.follows("guide/operate/move-node.md")
@@ -160,4 +214,4 @@ def test_operating_a_machine_with_several_nodes(site, page):
     new.type(" ".join(names.get(word, word) for word in page.step("coterie replace").split()))
     new.wait_until_ready()
     shop.settle(one, 7)
-    assert shop.ids(new) == ORDERS
+    assert shop.ids_of_sole_survivor(new, [one, two]) == ORDERS

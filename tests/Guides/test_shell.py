@@ -45,6 +45,43 @@ def test_printing_json(one, page):
     assert one.rows("SELECT * FROM shop.cart") == [json.loads(printed)]
 
 
+@pytest.mark.follows("guide/shell/csv.md")
+def test_exporting_and_importing_csv(one, page):
+    one.type(page.step("TO 'cart.csv'"))
+    assert "1,tea" in one.type(page.step("TO STDOUT"))
+    one.type("TRUNCATE shop.cart")
+    page.says("`COPY FROM` reads the same values back")
+    one.type(page.step("FROM 'cart.csv'"))
+    assert drinks(one) == {"tea"}
+
+    (one.folder / "karten.csv").write_text("".join(f"{number},skipped\n" for number in range(100)) + "2,Kaffee\n")
+    one.type(page.step("karten.csv"))
+    assert drinks(one) == {"tea", "Kaffee"}
+
+    page.says("each file has its own header, format and refused rows")
+    (one.folder / "parts").mkdir()
+    (one.folder / "old.csv").write_text("id,v\n3,milk\n")
+    (one.folder / "parts" / "cart-1.csv").write_text("v;id\njuice;4\nwater;five\n")
+    one.type(page.step("old.csv"), status=1)
+    assert drinks(one) == {"tea", "Kaffee", "milk", "juice"}
+    assert "water" in (one.folder / "parts" / "cart-1.refused.csv").read_text()
+
+
+@pytest.mark.follows("guide/shell/csv-formats.md")
+def test_naming_the_format_of_a_file(one, page):
+    (one.folder / "cart.csv").write_text("id;v\n2;café\n", encoding="windows-1252")
+    one.type(page.step("windows-1252"))
+    assert drinks(one) == {"tea", "café"}
+
+
+@pytest.mark.follows("guide/shell/copy-options.md")
+def test_copying_with_options(one, page):
+    one.type(page.step("TO 'cart.csv'"))
+    assert (one.folder / "cart.csv").read_text(encoding="utf-8").splitlines() == ["\ufeffid;v", "1;tea"]
+    one.type(page.step("TTL = 3600"))
+    assert 0 < one.rows("SELECT ttl(v) AS seconds FROM shop.cart")[0]["seconds"] <= 3600
+
+
 @pytest.mark.follows("guide/shell/scripts.md")
 def test_running_scripts(one, page):
     (one.folder / "schema.cql").write_text(SCRIPT)

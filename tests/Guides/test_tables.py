@@ -2,9 +2,12 @@
 
 import datetime
 import pathlib
+import re
+import time
 
 import pytest
 import shop
+from machines import until
 from shop import ORDERS
 
 BUCKET = {"To": "s3://my-backups/shop-1", "Every": "0s"}
@@ -29,6 +32,10 @@ def test_recovering_dropped_tables(site, page):
 
     page.says("bring back a table with all its rows")
     assert (shop.ids(one, "shop.orders_before"), shop.ids(one, "bank.accounts"), shop.ids(one)) == (ORDERS, ORDERS, set())
+
+    one.type("DROP KEYSPACE bank")
+    one.type(page.step("--forget").replace("NAME", "bank"), answer="yes\n")
+    assert "bank@" not in one.type("coterie undrop")
 
 
 @pytest.mark.long
@@ -146,3 +153,32 @@ def test_backing_up_to_another_directory(site, page):
     one.type(f"mv {backup} /mnt/archive")
     one.type("coterie restore --from /mnt/archive --table shop.orders --as orders_then")
     assert shop.ids(one, "shop.orders_then") == ORDERS
+
+
+@pytest.mark.long
+@pytest.mark.follows("guide/operate/wrong-clock.md")
+def test_resetting_floors_after_a_wrong_clock(site, page):
+    [one] = site.cluster(1, Lab={"Enabled": True}, Repair={"Interval": "1s"})
+    shop.create(one, "'dc1': 1")
+    admin = f"http://{one.address}:9180"
+
+    def set_clock(days_ahead):
+        one.type(f"curl --fail --json '{{\"seconds\": {days_ahead * 86_400}}}' {admin}/lab/clock")
+
+    def is_floor_ahead():
+        metrics = one.type(f"curl --silent {admin}/metrics")
+        horizons = re.findall(r"^coterie_deletes_horizon_milliseconds.* (\S+)$", metrics, re.MULTILINE)
+        return any(float(horizon) > 1000 * (time.time() + 86_400) for horizon in horizons)
+
+    set_clock(days_ahead=30)
+    until("the floor is in the future", is_floor_ahead)
+    set_clock(days_ahead=0)
+    write = "INSERT INTO shop.orders (id) VALUES (100)"
+    error = "a wrong clock has moved its floor into the future. Correct all clocks, then run: coterie reset-floors"
+    page.says(error)
+    assert error in " ".join(one.type(write, status=1).split())
+
+    one.type(page.step("coterie reset-floors"))
+    page.says("Writes resume after three seconds, without a restart.")
+    until("writes resume", lambda: one.tries(write))
+    assert shop.ids(one) == ORDERS | {100}

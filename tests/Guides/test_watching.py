@@ -30,6 +30,9 @@ def test_finding_an_outage(site, page):
         page.says(line)
         assert site.localize(line) in status
 
+    one.type(page.step("check-config FILE").replace("FILE", "coterie.json"))
+    page.skip("reset-floors", because="it links to operate/wrong-clock.md, which has its own test")
+    page.skip("coterie repair", because="it needs a Raft member with other rows, as in the simulator's MemberComparisonTests")
     page.skip("feed_leases", because="it needs a feed processor, which is a .NET program")
 
 
