@@ -16,6 +16,9 @@ public sealed class DroppedLogTests
             $"CREATE KEYSPACE k WITH replication = {Replication.Three} AND consistency = 'global'", "CREATE TABLE k.t (p int PRIMARY KEY)");
         cluster.Nodes[2].Kill();
         script.Must("INSERT INTO k.t (p) VALUES (1)");
+
+        // The first leader may hand over to the preferred one, and a follower can drop its log.
+        script.Wait(30);
         var leader = cluster.Nodes.Take(2).Single(static node => node.Node!.Groups.Any(static group => group.Role == RaftRole.Leader));
         Assert.False(Drop(leader));
 
