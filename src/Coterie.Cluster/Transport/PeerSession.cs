@@ -72,7 +72,8 @@ internal sealed class PeerSession(TransportContext context, PeerLink link, IPEnd
     public long TakeExpired(long now, List<PendingReply> into)
     {
         // A retry would only queue a second copy behind the reply that is arriving, so on a narrow link none would ever be in time.
-        var waitsForReply = link.Class == ConnectionClass.Bulk && Volatile.Read(ref _reader) is { IsInsideFrame: true } && _pending.IsDue(now);
+        var waitsForReply = link.Class == ConnectionClass.Bulk
+            && Volatile.Read(ref _reader) is { IsInsideFrame: true } && _pending.IsDue(now);
         var before = into.Count;
         var next = waitsForReply ? context.Clock.After(now, ArrivalInterval) : _pending.TakeExpired(now, into);
         if ((waitsForReply || into.Count > before) && IsEstablished && IsDead(now))

@@ -9,7 +9,7 @@ public sealed class DiscardedTableTests
 {
     private static readonly SimulatedClusterOptions KeepsNoDrops = new()
     {
-        Configure = static node => node with { Drops = node.Drops with { KeepFor = TimeSpan.Zero, LookInterval = TimeSpan.FromSeconds(0.1) } },
+        Configure = static node => node with { Drops = new() { KeepFor = TimeSpan.Zero, LookInterval = TimeSpan.FromSeconds(0.1) } },
     };
 
     [Fact]
