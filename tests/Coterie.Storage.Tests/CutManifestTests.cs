@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Text;
 using Coterie.Storage.Rocks;
 
 namespace Coterie.Storage.Tests;
@@ -96,6 +97,36 @@ public sealed class CutManifestTests
 
         await using var engine = TemporaryStore.Open(home.Options, static (_, right, destination) => destination.Write(right));
         Assert.Equal(GetResult.Found, engine.Get(StorageArea.Data, Key, new ArrayBufferWriter<byte>(), cachedOnly: false));
+    }
+
+    /// <summary>A store without rows can still hold its format level.</summary>
+    [Theory]
+    [InlineData("MANIFEST-000001", true, 1)]
+    [InlineData(null, true, 1)]
+    [InlineData("MANIFEST-000005", true, 0)]
+    [InlineData("MANIFEST-000005", false, 0)]
+    [InlineData(null, false, 0)]
+    public async Task No_file_is_deleted_unless_the_store_is_half_created(string? current, bool hasFirstManifest, int logBytes)
+    {
+        await using var home = new TemporaryStore();
+        Directory.CreateDirectory(home.Path);
+        Write("000004.log", new byte[logBytes]);
+        if (hasFirstManifest)
+        {
+            Write("MANIFEST-000001", FirstManifest);
+        }
+
+        if (current is not null)
+        {
+            Write(current, FirstManifest);
+            Write("CURRENT", Encoding.ASCII.GetBytes(current + "\n"));
+        }
+
+        var before = Directory.GetFiles(home.Path).Order(StringComparer.Ordinal).ToList();
+        Assert.Empty(ManifestCut.Apply(home.Path));
+        Assert.Equal(before, Directory.GetFiles(home.Path).Order(StringComparer.Ordinal));
+
+        void Write(string name, byte[] content) => File.WriteAllBytes(Path.Combine(home.Path, name), content);
     }
 
     [Fact]

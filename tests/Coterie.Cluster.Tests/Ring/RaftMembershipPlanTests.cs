@@ -102,6 +102,26 @@ public sealed class RaftMembershipPlanTests
         Assert.Equal((new SimpleStrategy(4), null), (settled.Keyspaces["bank"].Replication, settled.Keyspaces["bank"].PendingReplication));
     }
 
+    [Fact]
+    public void A_group_is_not_split_for_keyspaces_that_ask_for_the_same_copies_in_other_words()
+    {
+        var cluster = Cluster(3, 3);
+        var named = new NetworkTopologyStrategy(ImmutableSortedDictionary<string, int>.Empty.Add(cluster.Nodes[Id(1)].Datacenter, 3));
+        var shop = new KeyspaceSchema("shop", new SimpleStrategy(3)) { Consistency = KeyspaceConsistency.Global };
+        cluster = Apply(Apply(cluster, new CreateKeyspace(shop, false)), new CreateTable(Table("shop", "carts"), false));
+
+        Assert.Null(Next(Asked(cluster, "shop", named)));
+    }
+
+    [Fact]
+    public void No_group_changes_for_more_copies_of_a_keyspace_without_tables()
+    {
+        var empty = new KeyspaceSchema("empty", new SimpleStrategy(3)) { Consistency = KeyspaceConsistency.Global };
+        var cluster = Apply(Cluster(4, 4), new CreateKeyspace(empty, false));
+
+        Assert.Null(Next(Asked(cluster, "empty", new SimpleStrategy(4))));
+    }
+
     /// <summary>The keyspace was created while the cluster had one node.</summary>
     [Fact]
     public void Missing_replicas_are_added_once_there_are_enough_nodes()

@@ -39,6 +39,22 @@ public sealed class MemberRemovalTests
         Assert.Equal(4, VotersAt(_group.Leader));
     }
 
+    /// <summary>The successor cannot store its vote, so it cannot campaign.</summary>
+    [Fact]
+    public void A_leader_removes_itself_if_its_successor_does_not_take_over()
+    {
+        _followers[0].IsFull = true;
+        Remove(_leader);
+
+        _group.Tick(1);
+        Assert.Same(_leader, _group.Leader);
+        for (var ticks = 0; VotersAt(_leader) == 5; ticks++)
+        {
+            Assert.True(ticks < 100 && _leader.Status.Role == RaftRole.Leader);
+            _group.Tick(1);
+        }
+    }
+
     [Fact]
     public void Replies_from_before_an_earlier_removal_do_not_allow_the_next()
     {
