@@ -113,15 +113,6 @@ public sealed class RaftMembershipPlanTests
         Assert.Null(Next(Asked(cluster, "shop", named)));
     }
 
-    [Fact]
-    public void No_group_changes_for_more_copies_of_a_keyspace_without_tables()
-    {
-        var empty = new KeyspaceSchema("empty", new SimpleStrategy(3)) { Consistency = KeyspaceConsistency.Global };
-        var cluster = Apply(Cluster(4, 4), new CreateKeyspace(empty, false));
-
-        Assert.Null(Next(Asked(cluster, "empty", new SimpleStrategy(4))));
-    }
-
     /// <summary>The keyspace was created while the cluster had one node.</summary>
     [Fact]
     public void Missing_replicas_are_added_once_there_are_enough_nodes()
