@@ -78,7 +78,7 @@ internal sealed class MetadataCatchUp(
     {
         using (_starting.Enter())
         {
-            return Tasks.AllOf([.. _running.OfType<Task>()]);
+            return Tasks.AllAsync([.. _running.OfType<Task>()]);
         }
     }
 

@@ -12,7 +12,7 @@ public static class Tasks
     /// <summary>
     /// Awaits tasks that run their continuations asynchronously, as those of writes do. For them, <c>Task.WhenAll</c> would use the pool.
     /// </summary>
-    public static async Task AllOf(IReadOnlyList<Task> tasks)
+    public static async Task AllAsync(IReadOnlyList<Task> tasks)
     {
         foreach (var task in tasks)
         {

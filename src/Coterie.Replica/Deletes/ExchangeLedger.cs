@@ -178,7 +178,7 @@ public sealed class ExchangeLedger
             }
         }
 
-        await Tasks.AllOf(durable);
+        await Tasks.AllAsync(durable);
         return waited;
     }
 

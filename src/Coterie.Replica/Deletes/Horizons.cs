@@ -103,7 +103,7 @@ public sealed class Horizons
             Index.Reload();
         }
 
-        await Tasks.AllOf(durable);
+        await Tasks.AllAsync(durable);
     }
 
     /// <summary>Records the loss of the whole store. Call it on the new store, before the node resumes its identity.</summary>
