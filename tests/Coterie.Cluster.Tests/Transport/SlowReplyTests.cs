@@ -1,4 +1,3 @@
-using System.Buffers;
 using Coterie.Cluster.Transport;
 using Microsoft.Extensions.Time.Testing;
 

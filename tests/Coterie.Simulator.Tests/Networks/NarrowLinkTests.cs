@@ -1,4 +1,3 @@
-using Coterie.Simulator.Cluster;
 using Coterie.Simulator.Runs;
 using Coterie.Simulator.Tests.Runs;
 using Coterie.Simulator.Workloads;
