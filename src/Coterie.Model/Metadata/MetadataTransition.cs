@@ -40,6 +40,11 @@ public static class MetadataTransition
             outcome = outcome with { Metadata = DropTransition.Bounded(outcome.Metadata) };
         }
 
+        if (outcome.Changed)
+        {
+            outcome = outcome with { Metadata = GroupCopies.CompleteChangesWithoutTables(outcome.Metadata) };
+        }
+
         if (outcome.Metadata.Ring.Leaders is { } layout && !ReferenceEquals(outcome.Metadata.Stored, metadata.Stored))
         {
             outcome = outcome with { Metadata = outcome.Metadata with { Ring = outcome.Metadata.Ring with { Leaders = layout.After(outcome.Metadata) } } };

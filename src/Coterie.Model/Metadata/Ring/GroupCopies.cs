@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Coterie.Model.Formats;
 using Coterie.Model.Schema;
 
 namespace Coterie.Model.Metadata.Ring;
@@ -6,6 +7,8 @@ namespace Coterie.Model.Metadata.Ring;
 /// <summary>Compares the sizes of a leader-based keyspace's Raft groups with its requested replication factor. Pure.</summary>
 public static class GroupCopies
 {
+    private static readonly FormatLevel CompletesWithoutTablesSince = new(12);
+
     /// <summary>
     /// How many members a Raft group is missing per location, limited by the available nodes; negative if it has too many. Locations that
     /// need no change are omitted.
@@ -40,10 +43,17 @@ public static class GroupCopies
     }
 
     /// <summary>Completes the pending replication change of each keyspace whose Raft groups have reached the requested size.</summary>
-    internal static ClusterMetadata CompleteReplicationChanges(ClusterMetadata metadata)
+    internal static ClusterMetadata CompleteReplicationChanges(ClusterMetadata metadata) =>
+        Complete(metadata, keyspace => IsSettled(metadata, keyspace));
+
+    /// <summary>Completes that change for a keyspace that has lost its last table, whose groups are laid out anew, not resized.</summary>
+    internal static ClusterMetadata CompleteChangesWithoutTables(ClusterMetadata metadata) =>
+        Complete(metadata, keyspace => keyspace.Tables.IsEmpty && metadata.FormatLevel >= CompletesWithoutTablesSince);
+
+    private static ClusterMetadata Complete(ClusterMetadata metadata, Func<KeyspaceSchema, bool> isDone)
     {
         var settled = metadata.Stored.Values
-            .Where(keyspace => keyspace is { IsLeaderBased: true, PendingReplication: not null } && IsSettled(metadata, keyspace))
+            .Where(keyspace => keyspace is { IsLeaderBased: true, PendingReplication: not null } && isDone(keyspace))
             .Select(static keyspace => keyspace.Name).ToList();
         return settled.Count == 0 ? metadata
             : metadata with { Keyspaces = WithRequestedReplication(metadata.Keyspaces, settled), DroppedKeyspaces = WithRequestedReplication(metadata.DroppedKeyspaces, settled) };
