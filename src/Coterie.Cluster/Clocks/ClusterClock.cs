@@ -59,6 +59,9 @@ public sealed class ClusterClock(TimeProvider machine, TimeSpan tolerance, TimeS
     /// </summary>
     public bool IsConfirmedInReach => _isConfirmedInReach;
 
+    /// <summary>Whether other machines have confirmed this node's time since it started. Until then it follows its wall clock.</summary>
+    public bool WasConfirmed => Volatile.Read(ref _agreed) != None;
+
     /// <summary>How far the machine's wall clock is ahead of the median of the members' times; negative if it is behind.</summary>
     public TimeSpan WallClockError { get; private set; }
 
@@ -73,8 +76,6 @@ public sealed class ClusterClock(TimeProvider machine, TimeSpan tolerance, TimeS
     public override TimeZoneInfo LocalTimeZone => machine.LocalTimeZone;
 
     internal static TimeSpan DoubtMax => TimeSpan.FromSeconds(1);
-
-    internal bool WasConfirmed => Volatile.Read(ref _agreed) != None;
 
     private long Monotonic => machine.GetElapsedTime(_start).Ticks / TimeSpan.TicksPerMicrosecond;
 

@@ -50,6 +50,9 @@ public sealed class HintStore : IDisposable
 
     public HintCounters Counters { get; }
 
+    /// <summary>The time, in milliseconds, that this node had reached before it started.</summary>
+    public long LastRan { get; init; }
+
     /// <summary>The number of hints being written to disk.</summary>
     public long Storing => Interlocked.Read(ref _storing);
 
@@ -103,7 +106,9 @@ public sealed class HintStore : IDisposable
     /// <param name="mutation">Copied before this returns.</param>
     internal bool Queue(NodeId target, ReadOnlySpan<byte> mutation, IHintSink? sink)
     {
-        var now = _time.GetUtcNow().ToUnixTimeMilliseconds();
+        // A clock that no other node has confirmed may be far behind. Its hints would acknowledge writes, and be too old to replay.
+        var earliest = _time is ClusterClock { WasConfirmed: false, IsConfirmed: false } ? LastRan : 0;
+        var now = Math.Max(earliest, _time.GetUtcNow().ToUnixTimeMilliseconds());
         var alive = _liveness.IsAlive(target);
         var hint = TryReserve(mutation.Length) ? _pool.Rent() : null;
         HintDrop? drop = HintDrop.Overloaded;

@@ -70,7 +70,10 @@ internal sealed class CoordinatorRuntime : IAsyncDisposable
     public static async Task<CoordinatorRuntime> StartAsync(
         NodeContext node, ClusterRuntime cluster, ReplicaRuntime replica, HybridClock clock, CancellationToken cancellationToken)
     {
-        var hints = new HintStore(cluster.Messenger, cluster.Liveness, node.Time, cluster.Self, node.Options.Hints, node.Counters.Hints);
+        var hints = new HintStore(cluster.Messenger, cluster.Liveness, node.Time, cluster.Self, node.Options.Hints, node.Counters.Hints)
+        {
+            LastRan = node.State.ClockCeiling() / 1000,
+        };
         await hints.LoadAsync(node.Options.HintsLoadTimeout);
         cancellationToken.ThrowIfCancellationRequested();
         var runtime = new CoordinatorRuntime(node, cluster, replica, clock, hints);

@@ -1,0 +1,38 @@
+using Coterie.Simulator.Client;
+using Coterie.Simulator.Tests.Runs;
+using Coterie.Simulator.Workloads;
+
+namespace Coterie.Simulator.Tests.Hints;
+
+/// <summary>Writes at ANY through a node that has started while it was cut off, so that no other node has told it the time.</summary>
+public sealed class UnconfirmedTimeTests
+{
+    private const int Keys = 12;
+
+    /// <summary>A hint from a clock that is behind by more than the hint window is too old to be replayed.</summary>
+    [Theory]
+    [InlineData(-40 * 24, false)]
+    [InlineData(-4, false)]
+    [InlineData(-1, true)]
+    [InlineData(0, true)]
+    public void A_hint_acknowledges_a_write_only_if_it_can_be_replayed(int hoursOff, bool areAllAccepted) => Script.Run(new(), script =>
+    {
+        var (cluster, node) = (script.Cluster, script.Cluster.Nodes[0]);
+        script.Must($"CREATE KEYSPACE k WITH replication = {new Replication(1)}", "CREATE TABLE k.t (p bigint PRIMARY KEY)");
+        node.Kill();
+        script.CutOff(node);
+        node.Machine.Clock.Offset += TimeSpan.FromHours(hoursOff);
+        node.Start();
+        script.Await(() => node.IsServing);
+
+        var accepted = Enumerable.Range(0, Keys).Select(static key => (long)key).Where(Write).ToList();
+        cluster.Simulation.Network.HealAll();
+        script.Wait(30);
+
+        Assert.Empty(accepted.Except(script.Longs("SELECT p FROM k.t")));
+        Assert.Equal(areAllAccepted, accepted.Count == Keys);
+
+        bool Write(long key) =>
+            script.AskOnce($"INSERT INTO k.t (p) VALUES ({key})", node: 0, RegisterWorkloadOptions.Any).Outcome == CqlOutcome.Ok;
+    });
+}
