@@ -30,6 +30,9 @@ internal static class SmallLimits
     /// <summary>The bursts that hold a far replay's smallest window. With less room, it pauses for seconds after a few hints.</summary>
     private const int FarBursts = 2;
 
+    /// <summary>The reads that let a far leader end abandoned batches in time. All nodes retry theirs at the same moment.</summary>
+    private const int FarReads = 8;
+
     private static readonly Feature[] WithItems = [Feature.PaxosItems, Feature.RegionalItems, Feature.EventualItems];
 
     private static readonly Feature[] WithFeeds =
@@ -57,6 +60,7 @@ internal static class SmallLimits
             Limit.RepairSummary when isFarApart => size + FarSummaryRows,
             Limit.CopiedPage when isFarApart => size + FarCopiedRows,
             Limit.WriterQueue when isFarApart => size + FarBursts,
+            Limit.RaftWindow when isFarApart && features.Contains(Feature.LeaderBatches) => size + FarReads,
             _ => size,
         };
     }
