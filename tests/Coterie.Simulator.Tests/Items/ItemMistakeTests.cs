@@ -40,6 +40,10 @@ public sealed class ItemMistakeTests
     public void A_token_that_is_forgotten_is_found() => With(Crowded, TransactionMistakes.ForgottenTokens).MustBeFound(Crowded, 10, "was forgotten", "counted twice", NoOrder);
 
     [Fact]
+    public void An_entry_that_is_never_removed_is_found() =>
+        With(LateReaders, EntryMistakes.NeverRemoved).MustBeFound(LateReaders, 5, "entries that are not swept");
+
+    [Fact]
     public void An_entry_that_is_written_after_its_item_is_found() => With(LateReaders, EntryMistakes.WrittenLate).MustBeFound(LateReaders, 20, Differs);
 
     [Fact]

@@ -4,6 +4,8 @@ using Coterie.Coordinator.Routing;
 using Coterie.Coordinator.Writes;
 using Coterie.Dynamo.Tables;
 using Coterie.Model.Items;
+using Coterie.Model.Mutations;
+using Coterie.Model.Rows;
 using Coterie.Model.Time;
 using Coterie.Simulator.Cluster;
 
@@ -17,6 +19,23 @@ public static class EntryMistakes
 
     /// <summary>A reader removes every index entry that its item does not match, even if the item's write is still in flight.</summary>
     public static Coordinators RemovedEarly(SimulatedNode node, Coordinators own) => new HastyReader(node, own).All;
+
+    /// <summary>No index entry is ever removed.</summary>
+    public static Coordinators NeverRemoved(SimulatedNode node, Coordinators own) => new KeptEntries(node, own).All;
+
+    private sealed class KeptEntries(SimulatedNode node, Coordinators own) : WrappedCoordinators(node, own)
+    {
+        public override ValueTask<WriteOutcome> WriteAsync(WriteRequest request) =>
+            request.Table.Options.Items is ItemEntries && IsRemoval(request.Mutation.Span)
+                ? new(new WriteOutcome(default(RequestOutcome) with { Result = RequestResult.Success }, null))
+                : base.WriteAsync(request);
+
+        private static bool IsRemoval(ReadOnlySpan<byte> mutation)
+        {
+            var entries = new MutationReader(mutation);
+            return entries.MoveNext() && !new RowReader(entries.Row).HasMarker;
+        }
+    }
 
     private sealed class LateEntries(SimulatedNode node, Coordinators own) : WrappedCoordinators(node, own)
     {
