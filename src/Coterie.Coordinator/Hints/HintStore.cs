@@ -24,6 +24,7 @@ public sealed class HintStore : IDisposable
     private readonly IMessenger _messenger;
     private readonly ILiveness _liveness;
     private readonly TimeProvider _time;
+    private readonly long _started;
     private readonly NodeId _self;
     private readonly HintLedger _ledger;
     private readonly BoundedPool<PendingHint> _pool;
@@ -38,6 +39,7 @@ public sealed class HintStore : IDisposable
         _messenger = messenger;
         _liveness = liveness;
         _time = time;
+        _started = time.GetTimestamp();
         _self = self;
         Options = options;
         Counters = counters;
@@ -107,7 +109,9 @@ public sealed class HintStore : IDisposable
     internal bool Queue(NodeId target, ReadOnlySpan<byte> mutation, IHintSink? sink)
     {
         // A clock that no other node has confirmed may be far behind. Its hints would acknowledge writes, and be too old to replay.
-        var earliest = _time is ClusterClock { WasConfirmed: false, IsConfirmed: false } ? LastRan : 0;
+        var earliest = _time is ClusterClock { WasConfirmed: false, IsConfirmed: false }
+            ? LastRan + (long)_time.GetElapsedTime(_started).TotalMilliseconds
+            : 0;
         var now = Math.Max(earliest, _time.GetUtcNow().ToUnixTimeMilliseconds());
         var alive = _liveness.IsAlive(target);
         var hint = TryReserve(mutation.Length) ? _pool.Rent() : null;

@@ -80,13 +80,10 @@ public sealed class PaxosHandover(
         }
 
         var orders = PartitionOrders.Read(reply.Body).Separated();
-
-        // A query, a prepare, an accept and a commit may each carry the state.
-        var timeout = MaxWait + TransferTime.OnNarrowLink(4L * reply.Body.Length);
         return await TryFinishOrderAsync(isLocal: false) && (cluster.IsFar(node) || await TryFinishOrderAsync(isLocal: true));
 
         async Task<bool> TryFinishOrderAsync(bool isLocal) =>
             orders.Of(isLocal) is { HasPending: false, Committed: null }
-            || await paxos.Serial.TryFinishAsync(partition, isLocal, timeout);
+            || await paxos.Serial.TryFinishAsync(partition, isLocal, MaxWait);
     }
 }

@@ -33,6 +33,7 @@ internal sealed class MemberRestore : IAsyncDisposable
     private int _ticksToFetch;
     private int _ticksToAsk;
     private int _sources;
+    private int _timeouts;
     private Task _fetching = Task.CompletedTask;
     private Task _asking = Task.CompletedTask;
     private Task _ending = Task.CompletedTask;
@@ -138,7 +139,7 @@ internal sealed class MemberRestore : IAsyncDisposable
 
         GroupLog.Fetching(_parts.Logger, _group, source);
         var least = Math.Max(_core.Log.Applied, position?.Index ?? 0);
-        _fetching = FetchAsync(new RowsFetch(_parts, _group, source, least), removal, position);
+        _fetching = FetchAsync(new RowsFetch(_parts, _group, source, least, _timeouts), removal, position);
     }
 
     /// <summary>Picks the node to fetch from: the leader if that is another node, else the other members in turn.</summary>
@@ -168,10 +169,11 @@ internal sealed class MemberRestore : IAsyncDisposable
         {
             if (stamp is { } fetched && _position == position)
             {
-                _fetched = (position, fetched);
+                (_fetched, _timeouts) = ((position, fetched), 0);
             }
             else
             {
+                _timeouts += fetch.HasTimedOut ? 1 : 0;
                 Failed(position);
             }
         }

@@ -4,6 +4,7 @@ using Coterie.Model.Keys;
 using Coterie.Model.Messages;
 using Coterie.Model.Pooling;
 using Coterie.Model.Rows;
+using Coterie.Model.Time;
 using Coterie.Model.Wire;
 using Coterie.Replica.RaftGroups.Parts;
 using Coterie.Replica.RaftGroups.Store;
@@ -15,9 +16,13 @@ namespace Coterie.Replica.RaftGroups.Restore;
 /// One attempt to fetch all of a Raft group's rows from another member. Each page is durable before the next is requested. Both nodes keep
 /// applying entries meanwhile, which is harmless, because rows are merged and applying an entry is idempotent.
 /// </summary>
-internal sealed class RowsFetch(GroupParts parts, GroupId group, NodeId source, long least)
+/// <param name="earlierTimeouts">How many earlier attempts have timed out.</param>
+internal sealed class RowsFetch(GroupParts parts, GroupId group, NodeId source, long least, int earlierTimeouts = 0)
 {
-    private static readonly TimeSpan PageTimeout = TimeSpan.FromSeconds(5);
+    /// <summary>Short at first, to leave a silent source soon. It grows until a page can cross a narrow or shared link.</summary>
+    private static readonly Backoff PageTimeout = new(TimeSpan.FromSeconds(5), TimeSpan.FromMinutes(5));
+
+    public bool HasTimedOut { get; private set; }
 
     /// <param name="removal">The removal of the old rows. It must already be queued, so that it removes nothing applied later.</param>
     /// <returns>The highest timestamp that the rows include; null if the fetch failed.</returns>
@@ -44,10 +49,11 @@ internal sealed class RowsFetch(GroupParts parts, GroupId group, NodeId source, 
         byte[] from = [];
         do
         {
-            var request = new RowsRequest(group, least, from).ToBytes();
-            var reply = await parts.Messenger.AskAsync(source, Verb.GroupRows, request, PageTimeout, scope.Epoch, cancellationToken);
+            var (request, timeout) = (new RowsRequest(group, least, from).ToBytes(), PageTimeout.After(earlierTimeouts));
+            var reply = await parts.Messenger.AskAsync(source, Verb.GroupRows, request, timeout, scope.Epoch, cancellationToken);
             if (reply.Status != ReplyStatus.Ok)
             {
+                HasTimedOut = reply.Status == ReplyStatus.Timeout;
                 return null;
             }
 
