@@ -33,7 +33,8 @@ internal static class SmallLimits
     /// <summary>The reads that let a far leader end abandoned batches in time. All nodes retry theirs at the same moment.</summary>
     private const int FarReads = 8;
 
-    private static readonly Feature[] WithItems = [Feature.PaxosItems, Feature.RegionalItems, Feature.EventualItems];
+    private static readonly Feature[] WithItems =
+        [Feature.PaxosItems, Feature.RegionalItems, Feature.EventualItems, Feature.ExpiringItems];
 
     private static readonly Feature[] WithFeeds =
         [Feature.Feed, Feature.Projection, Feature.LeaderFeed, Feature.LeaderItems, Feature.Events];
