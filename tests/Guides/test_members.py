@@ -47,7 +47,7 @@ def test_adding_a_node(site, page):
     unwanted.type(join.replace("10.0.0.4", "10.0.0.5"))
     until("the node is a member", lambda: len(new.members()) == 5)
     assert "The node has left" in unwanted.type(page.step("coterie leave"))
-    page.says("It exits with 0, or with 78 if it had no share of the data yet.")
+    page.says("The node exits with 0, or with 78 if it had no share of the data yet.")
     assert unwanted.wait_for_exit() in (0, 78)
 
     page.says("New nodes do not add copies.")
