@@ -13,6 +13,9 @@ internal sealed class PeerSession(TransportContext context, PeerLink link, IPEnd
     /// <summary>How often a bulk connection's requests are checked for expiry while a reply is arriving.</summary>
     private static readonly TimeSpan ArrivalInterval = TimeSpan.FromMilliseconds(500);
 
+    /// <summary>The longest that arriving replies delay a timeout. They may all be for other requests.</summary>
+    private static readonly TimeSpan ArrivalMax = TransferTime.OnNarrowLink(Limits.MutationBytesMax);
+
     private readonly FrameSender _writer = new(context.Clock, context.Counters, context.Options.QueuedBytesMax);
     private readonly PendingRequests _pending = new(context.Options.InFlightMax);
     private FrameReader? _reader;
@@ -51,7 +54,7 @@ internal sealed class PeerSession(TransportContext context, PeerLink link, IPEnd
 
     public void Send(Verb verb, ReadOnlySpan<byte> body, TimeSpan timeout, IReplySink sink, int slot, long now, Epoch placed)
     {
-        timeout += link.Class == ConnectionClass.Bulk ? TransferTime.OnNarrowLink(body.Length) : TimeSpan.Zero;
+        timeout += link.Class == ConnectionClass.Bulk ? TransferTime.OnNarrowLink((long)QueuedBytes + body.Length) : TimeSpan.Zero;
         var result = _pending.TryAdd(sink, slot, context.Clock.After(now, timeout), out var id);
         if (result == AppendResult.Appended)
         {
@@ -73,7 +76,8 @@ internal sealed class PeerSession(TransportContext context, PeerLink link, IPEnd
     {
         // A retry would only queue a second copy behind the reply that is arriving, so on a narrow link none would ever be in time.
         var waitsForReply = link.Class == ConnectionClass.Bulk
-            && Volatile.Read(ref _reader) is { IsInsideFrame: true } && _pending.IsDue(now);
+            && Volatile.Read(ref _reader) is { IsInsideFrame: true }
+            && _pending.IsDue(now) && !_pending.IsDue(context.Clock.After(now, -ArrivalMax));
         var before = into.Count;
         var next = waitsForReply ? context.Clock.After(now, ArrivalInterval) : _pending.TakeExpired(now, into);
         if ((waitsForReply || into.Count > before) && IsEstablished && IsDead(now))

@@ -21,6 +21,8 @@ public sealed class PaxosHandover(
     : BackgroundLoop
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
+
+    /// <summary>It must not exceed the longest write, which is how long a replica that has lost its votes abstains.</summary>
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(5);
 
     protected override async Task RunAsync()

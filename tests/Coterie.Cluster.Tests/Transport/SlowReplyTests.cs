@@ -73,6 +73,24 @@ public sealed class SlowReplyTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Replies_to_other_requests_delay_a_timeout_only_for_some_minutes()
+    {
+        var other = Frame(requestId: 0, 2 * PartBytes);
+        await AskAsync(Verb.RowScan);
+        await ReplyAsync(other[..PartBytes]);
+
+        for (var seconds = 0; seconds < 360; seconds += 5)
+        {
+            Assert.True(seconds > 330 || !_waiter.IsDone);
+            await ReplyAsync([.. other[PartBytes..], .. other[..PartBytes]]);
+            Advance(seconds: 5);
+        }
+
+        Assert.True(_waiter.IsDone);
+        Assert.Equal(ReplyStatus.Timeout, (await _waiter.ReplyAsync()).Status);
+    }
+
+    [Fact]
     public async Task Another_request_times_out_while_its_reply_arrives()
     {
         await AskAsync(Verb.Read);

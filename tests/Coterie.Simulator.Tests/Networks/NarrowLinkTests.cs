@@ -1,4 +1,3 @@
-using Coterie.Simulator.Runs;
 using Coterie.Simulator.Tests.Runs;
 using Coterie.Simulator.Workloads;
 
@@ -41,20 +40,6 @@ public sealed class NarrowLinkTests
     {
         WriteConditionally(script);
         MustRecoverFromLostStore(script);
-    });
-
-    [Fact]
-    public void The_state_of_a_large_conditional_write_is_moved() => Script.Run(new() { Configure = Hurried.Members }, static script =>
-    {
-        WriteConditionally(script);
-        var replaced = script.Cluster.Nodes[^1];
-        Narrow(script);
-
-        var joining = script.Cluster.Join();
-        AwaitLong(script, () => joining.IsServing);
-        Assert.True(script.Cluster.Leave(replaced));
-
-        AwaitLong(script, () => !script.Cluster.Nodes.Contains(replaced));
     });
 
     [Fact]

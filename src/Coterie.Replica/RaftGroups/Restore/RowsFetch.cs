@@ -19,7 +19,7 @@ namespace Coterie.Replica.RaftGroups.Restore;
 /// <param name="earlierTimeouts">How many earlier attempts have timed out.</param>
 internal sealed class RowsFetch(GroupParts parts, GroupId group, NodeId source, long least, int earlierTimeouts = 0)
 {
-    /// <summary>Short at first, to leave a silent source soon. It grows until a page can cross a narrow or shared link.</summary>
+    /// <summary>Short at first, to leave a silent source soon. It grows until a slow source can begin to answer in time.</summary>
     private static readonly Backoff PageTimeout = new(TimeSpan.FromSeconds(5), TimeSpan.FromMinutes(5));
 
     public bool HasTimedOut { get; private set; }
