@@ -73,10 +73,11 @@ internal sealed class ItemLeftovers(SimulatedCluster cluster, DynamoClients clie
     }
 
     /// <summary>Finds an index with unswept dead entries. The scans done here are the reads that trigger the sweep.</summary>
-    /// <remarks>They have no limit, because a page that ends at an item passes over that item's later entries.</remarks>
+    /// <remarks>Their pages vary, because a page that ends at an item passes over that item's later entries.</remarks>
     public string? DeadEntry() => (
         from index in Table.Indexes
-        let dead = Rows(index.Entries, "basis").Count - Scan($"'IndexName':'{index.Definition.Name}'").Count
+        let pageItems = 1 + (cluster.Simulation.Now.Seconds % PageItems)
+        let dead = Rows(index.Entries, "basis").Count - Scan($"'IndexName':'{index.Definition.Name}','Limit':{pageItems}").Count
         where dead != 0
         select $"index {index.Definition.Name} has {dead} entries that are not swept").ToList().FirstOrDefault();
 
