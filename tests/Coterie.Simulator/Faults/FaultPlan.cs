@@ -1,4 +1,5 @@
 using System.IO.Hashing;
+using Coterie.Replica.Stores;
 using Coterie.Simulator.Cluster;
 using Coterie.Simulator.Kernel;
 using Coterie.Storage;
@@ -10,6 +11,9 @@ public sealed class FaultPlan
 {
     /// <summary>Longer than peers need to learn how far a node's store has come.</summary>
     private static readonly TimeSpan OldDiskNoticed = TimeSpan.FromSeconds(4);
+
+    /// <summary>Longer than peers keep connections to a node that lost power. Meanwhile they cannot prove its store old.</summary>
+    private static readonly TimeSpan DeadConnectionsEnd = TimeSpan.FromSeconds(20);
 
     private static readonly SicknessKind[] Sicknesses =
         [SicknessKind.SlowSyncs, SicknessKind.HungSyncs, SicknessKind.SlowReads, SicknessKind.SlowProcessor, SicknessKind.PacketLoss];
@@ -419,6 +423,7 @@ public sealed class FaultPlan
             // Peers know a later count only while they run, so the node meets them before the next fault.
             node.Start();
             _cluster.Simulation.RunFor(OldDiskNoticed);
+            _cluster.Simulation.RunUntil(() => node.Node?.StoreHold?.Kind != StoreHoldKind.Disputed, DeadConnectionsEnd);
         }
     }
 
