@@ -44,6 +44,22 @@ public sealed class ProposerTests
         Assert.Equal([proposed], proposer.Value.ToArray());
     }
 
+    [Theory]
+    [InlineData(2, 33, 33)]
+    [InlineData(2, 44, 1)]
+    [InlineData(4, 44, 1)]
+    public void Where_all_must_agree_no_value_is_adopted_if_they_report_different_ones(long otherRound, byte other, byte proposed)
+    {
+        var proposer = new Proposer(TestNodes.Id(5), 2, 2, Own, 0) { NeedsUnanimity = true };
+        proposer.Begin();
+
+        proposer.OnPrepareReply(0, Promise(proposer) with { Accepted = new Ballot(3, TestNodes.Id(8)), Value = new byte[] { 33 } });
+        var second = Promise(proposer) with { Accepted = new Ballot(otherRound, TestNodes.Id(8)), Value = new[] { other } };
+
+        Assert.Equal(ProposerOutput.SendAccept, proposer.OnPrepareReply(1, second));
+        Assert.Equal([proposed], proposer.Value.ToArray());
+    }
+
     [Fact]
     public void An_acceptor_that_answers_twice_counts_once()
     {

@@ -19,7 +19,7 @@ public sealed class Proposer
     private Phase _phase;
     private Ballot _highestAccepted;
     private long _highestRound;
-    private bool _hasEmptyPromise;
+    private bool _lacksCommonValue;
 
     /// <param name="quorum">How many acceptors must agree. Any two quorums must intersect, so this is a majority.</param>
     /// <param name="value">The value that this proposer wants chosen.</param>
@@ -49,8 +49,8 @@ public sealed class Proposer
     }
 
     /// <summary>
-    /// Whether a value is chosen only if every acceptor still reports it. One promise without a value then frees the proposer to use its
-    /// own. Without that, a value that some have accepted and another refuses would be proposed for ever.
+    /// Whether a value is chosen only if every acceptor still reports it. One promise with another value or none then frees the proposer
+    /// to use its own. Without that, a value that some have accepted and another refuses would be proposed for ever.
     /// </summary>
     public bool NeedsUnanimity { get; init; }
 
@@ -75,7 +75,7 @@ public sealed class Proposer
         _highestRound++;
         Ballot = new Ballot(_highestRound, _self);
         Value = _own;
-        (_highestAccepted, _hasEmptyPromise) = (Ballot.None, false);
+        (_highestAccepted, _lacksCommonValue) = (Ballot.None, false);
         _phase = Phase.Preparing;
         Array.Clear(_answers);
         return ProposerOutput.SendPrepare;
@@ -100,7 +100,8 @@ public sealed class Proposer
         }
 
         _answers[acceptor] = Answer.Yes;
-        _hasEmptyPromise |= reply.Accepted == Ballot.None;
+        _lacksCommonValue |= reply.Accepted == Ballot.None
+            || (_highestAccepted > Ballot.None && !reply.Value.Span.SequenceEqual(Value.Span));
         if (reply.Accepted > _highestAccepted)
         {
             _highestAccepted = reply.Accepted;
@@ -112,7 +113,7 @@ public sealed class Proposer
             return ProposerOutput.None;
         }
 
-        Value = NeedsUnanimity && _hasEmptyPromise ? _own : Value;
+        Value = NeedsUnanimity && _lacksCommonValue ? _own : Value;
         _phase = Phase.Accepting;
         Array.Clear(_answers);
         return ProposerOutput.SendAccept;
