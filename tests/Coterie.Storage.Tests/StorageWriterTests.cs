@@ -51,6 +51,23 @@ public sealed class StorageWriterTests : IAsyncDisposable
         Assert.False(_writer.TryEnqueue(new Write(10)));
     }
 
+    /// <summary>After a failure, followers are no longer called, so the bytes that they expect to add stay.</summary>
+    [Fact]
+    public async Task After_a_failed_commit_queued_writes_end_although_a_follower_would_fill_the_batch()
+    {
+        var follower = new Follower();
+        _writer.Followers = [follower];
+        Enqueue();
+        await _engine.CommitBegunAsync();
+        var queued = Enqueue();
+        follower.Bytes = 1 << 30;
+
+        _engine.End(new StorageFailedException("fsync"));
+
+        Assert.Equal(WriteResult.Failed, await queued.Result);
+        await _writer.StopAsync();
+    }
+
     [Fact]
     public async Task A_full_disk_fails_the_current_batch_and_the_next_write_is_attempted()
     {
@@ -327,6 +344,15 @@ public sealed class StorageWriterTests : IAsyncDisposable
         var write = new Write(10, breaks);
         Assert.True(_writer.TryEnqueue(write));
         return write;
+    }
+
+    private sealed class Follower : IBatchFollower
+    {
+        public int Bytes { get; set; }
+
+        public void Follow(StorageBatch batch)
+        {
+        }
     }
 
     /// <summary>A writer with a relaxed sync mode. Disposal completes all outstanding commits.</summary>

@@ -171,7 +171,8 @@ public sealed partial class StorageWriter : IStorageWriter
         _batch.Clear();
         _writes.Clear();
         var any = false;
-        while (_batch.Bytes + FollowingBytes() < _options.BatchBytesMax && !(any && MustEndBatch()) && _queue.Reader.TryRead(out var write))
+        while ((!any || (_batch.Bytes + FollowingBytes() < _options.BatchBytesMax && !MustEndBatch()))
+            && _queue.Reader.TryRead(out var write))
         {
             _batch.MayUseReserve = write.MayUseReserve && (!any || _batch.MayUseReserve);
             any = true;
