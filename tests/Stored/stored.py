@@ -139,6 +139,9 @@ def use(coterie: str, directory: pathlib.Path, stored: dict[str, object], only_r
             kill(directory, node)
 
     with running(coterie, directory), connected(directory) as session:
+        # The old tombstones of a set are swept after the repair. A dry run counts those that only some replicas have swept so far.
+        with contextlib.suppress(AssertionError):
+            wait_until(lambda: not repair(coterie, directory, "--dry-run")["rows_different"], 10)
         if different := repair(coterie, directory, "--dry-run")["rows_different"]:
             raise AssertionError(f"{different} rows differ between the replicas after a repair and a restart")
         expect(changed, contents.answers(session, [*of_rows, *written]) | items.answers(client, of_items), "after a repair and a restart")
