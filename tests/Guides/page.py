@@ -22,7 +22,8 @@ class Page:
         self._text = path.read_text()
         if section is not None:
             [self._text] = [text for text in self._text.split("\n## ") if text.startswith(section + "\n")]
-        self.untaken = [*self._steps(), *TOLD.findall(self._text)]
+        in_blocks = list(self._steps())
+        self.untaken = in_blocks + [command for command in TOLD.findall(self._text) if command not in in_blocks]
 
     def step(self, part: str) -> str:
         """The first step not yet taken that contains this text. Steps in blocks come before commands within sentences."""
