@@ -82,12 +82,16 @@ internal sealed class PastRun(SimulatedCluster cluster, FaultPlan faults, IReadO
             return;
         }
 
+        CheckStores();
+        cluster.Simulation.Network.After(WatchedEvery, Watch);
+    }
+
+    private void CheckStores()
+    {
         if (_rules.Observe() is { } wrong)
         {
             cluster.Simulation.Fail(wrong);
         }
-
-        cluster.Simulation.Network.After(WatchedEvery, Watch);
     }
 
     private void Do(PastEvent chosen)
@@ -165,6 +169,8 @@ internal sealed class PastRun(SimulatedCluster cluster, FaultPlan faults, IReadO
 
     private void RollBack(Snapshot snapshot, bool isOfVolumes)
     {
+        // A store that was set aside a moment ago must be judged by the standing that it had then.
+        CheckStores();
         var basis = snapshot.Disks[0].Record.Time;
         var odd = isOfVolumes || _random.Chance(0.4) ? null : Draw(snapshot.Disks);
         var isDead = odd is not null && _rules.StandingOf(odd.Node) is null && odd.Node.IsWhole && HasRecorded(odd.Node)
