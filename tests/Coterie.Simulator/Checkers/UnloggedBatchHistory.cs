@@ -19,7 +19,7 @@ public sealed class UnloggedBatchHistory
         return batch;
     }
 
-    /// <summary>Checks that a partition shows all rows of the batch or none. This must hold at any time.</summary>
+    /// <summary>Checks that a partition shows all rows of the batch or none.</summary>
     /// <returns>A description of the violation, or null if there is none.</returns>
     public static string? CheckPartition(WrittenBatch batch, int partition, int seen) => seen == 0 || seen == batch.Rows
         ? null

@@ -88,11 +88,14 @@ public sealed class UnloggedBatchWorkload
 
         var batch = _history.Batches[_random.Next(Math.Max(0, _history.Batches.Count - _options.LookBack), _history.Batches.Count)];
         var partition = batch.Partitions[_random.Next(batch.Partitions.Count)];
+
+        // Repair copies rows, not batches, so a quorum may have a part of a batch that was not acknowledged. See consistency/batches.md.
+        var wasAcknowledged = batch.Ending == BatchEnding.Acknowledged;
         var answer = await _clients.QueryAsync(
             connection,
             new CqlRequest($"SELECT r FROM {Table} WHERE p = {partition} AND b = {batch.Number}", RegisterWorkloadOptions.Quorum),
             _options.RequestTimeout);
-        if (answer.Outcome == CqlOutcome.Ok)
+        if (answer.Outcome == CqlOutcome.Ok && wasAcknowledged)
         {
             _wrong ??= UnloggedBatchHistory.CheckPartition(batch, partition, answer.Rows.Count);
         }
