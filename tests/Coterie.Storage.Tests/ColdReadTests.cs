@@ -65,16 +65,26 @@ public sealed class ColdReadTests : IAsyncLifetime
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "Only Linux counts a thread's reads.");
         _ = ReadCalls();
-        var ofCounting = -(ReadCalls() - ReadCalls());
+        var measured = 0;
         for (var row = Stride; row < Rows; row += Stride)
         {
+            var collections = GC.CollectionCount(0);
+            var ofCounting = -(ReadCalls() - ReadCalls());
             var before = ReadCalls();
             var results = (Get(Key(row)[..^1]), Get(Key(row)));
             var calls = ReadCalls() - before - ofCounting;
 
             Assert.Equal((GetResult.Absent, GetResult.Found), results);
-            Assert.InRange(calls, 1, 3);
+
+            // The garbage collector reads the machine's memory load from a file, on the thread that it interrupts.
+            if (GC.CollectionCount(0) == collections)
+            {
+                Assert.InRange(calls, 1, 3);
+                measured++;
+            }
         }
+
+        Assert.NotEqual(0, measured);
 
         static long ReadCalls() => long.Parse(
             File.ReadLines("/proc/thread-self/io").First(static line => line.StartsWith("syscr:", StringComparison.Ordinal))[6..],
