@@ -4,7 +4,7 @@ using Coterie.Simulator.Workloads;
 
 namespace Coterie.Simulator.Tests.Hints;
 
-/// <summary>Writes at ANY through a node that has started while it was cut off, so that no other node has told it the time.</summary>
+/// <summary>Writes at ANY through a node that restarted during a network partition, so no peer has confirmed its clock.</summary>
 public sealed class UnconfirmedTimeTests
 {
     private const int Keys = 12;
