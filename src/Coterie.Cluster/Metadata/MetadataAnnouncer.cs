@@ -1,6 +1,7 @@
 using Coterie.Cluster.Membership;
 using Coterie.Cluster.Transport;
 using Coterie.Model.Metadata;
+using Coterie.Model.Metadata.Access;
 
 namespace Coterie.Cluster.Metadata;
 
@@ -16,27 +17,42 @@ internal sealed class MetadataAnnouncer(IMessenger messenger, ILiveness liveness
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(100);
 
     /// <summary>Returns a warning that names the nodes that have not applied the entry, or null.</summary>
-    /// <param name="concernsDead">
-    /// Whether the warning also names dead nodes. They may only be partitioned, and then still grant revoked permissions, or accept writes
-    /// without marking them for a new feed.
-    /// </param>
-    public async Task<string?> AnnounceAsync(Epoch epoch, byte[] entry, List<NodeInfo> nodes, bool concernsDead, CancellationToken cancellationToken)
+    /// <param name="change">The client's change, which decides whether the warning also names dead nodes; null if there is none.</param>
+    public async Task<string?> AnnounceAsync(
+        Epoch epoch, byte[] entry, List<NodeInfo> nodes, MetadataChange? change, CancellationToken cancellationToken)
     {
         var body = MetadataMessages.Commit(epoch, entry);
         using var timeout = new CancellationTokenSource(TotalTimeout, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         var answers = await Task.WhenAll(nodes.Select(node => NotifyAsync(node, epoch, body, either.Token)));
-        var late = Named(Answer.Late);
-        var absent = concernsDead ? Named(Answer.Absent) : "";
-        return late.Length > 0
+        if (RiskOfMissing(change) is { } risk)
+        {
+            return Named(static answer => answer != Answer.Applied) is { Length: > 0 } unconfirmed
+                ? $"The change is made, but these nodes have not confirmed it: {unconfirmed}. {risk}"
+                : null;
+        }
+
+        return Named(static answer => answer == Answer.Late) is { Length: > 0 } late
             ? $"The change is made, but not all live nodes have applied it yet: {late}. "
                 + "They will, before they take part in anything that needs it."
-                + (absent.Length > 0 ? $" These nodes do not answer, and have not heard of it either: {absent}." : "")
-            : absent.Length > 0 ? $"The change is made, but these nodes do not answer, and have not heard of it: {absent}. A node that is only cut off keeps using the old metadata until it is back."
             : null;
 
-        string Named(Answer answer) => string.Join(", ", nodes.Where((_, i) => answers[i] == answer).Select(static node => node.PeerEndPoint));
+        string Named(Predicate<Answer> isNamed) =>
+            string.Join(", ", nodes.Where((_, i) => isNamed(answers[i])).Select(static node => node.PeerEndPoint));
     }
+
+    /// <summary>
+    /// Describes what a node that has missed the change can still do; null if that is harmless. A node that is considered dead may only be
+    /// partitioned. It then still grants revoked permissions, and accepts writes for dropped data or without marking them for a new feed.
+    /// </summary>
+    private static string? RiskOfMissing(MetadataChange? change) => change switch
+    {
+        DroppingChange or AlterTable { Alteration: DropColumns } =>
+            "Until such a node has applied it, the writes that it accepts can be dropped with the old data.",
+        RoleChange { MayRevokeAccess: true } or AlterTable { StartsFeed: true } =>
+            "A node that is only cut off keeps using the old metadata until it is back.",
+        _ => null,
+    };
 
     private async Task<Answer> NotifyAsync(NodeInfo node, Epoch epoch, byte[] body, CancellationToken cancellationToken)
     {

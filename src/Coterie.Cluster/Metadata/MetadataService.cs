@@ -202,7 +202,7 @@ public sealed class MetadataService : IMetadataView, IMetadataChanger, IEpochGat
             }
 
             var (outcome, entry) = await _proposer.DecideAsync(change.At(_time.GetUtcNow(), _log.Current.FormatLevel), cancellationToken);
-            var warning = entry is null ? null : await AnnounceAsync(outcome.Metadata, entry, ConcernsDead(change), cancellationToken);
+            var warning = entry is null ? null : await AnnounceAsync(outcome.Metadata, entry, change, cancellationToken);
             return new ChangeResult(outcome, warning);
         }
         finally
@@ -228,7 +228,7 @@ public sealed class MetadataService : IMetadataView, IMetadataChanger, IEpochGat
         // A change without an effect may repeat one that has not reached all nodes, so it announces the last entry again.
         var current = _log.Current;
         var result = OutcomeIfNoEffect(current, change) is { } outcome && _log.Entry(current.Epoch) is { } last
-            ? new ChangeResult(outcome, await AnnounceAsync(current, last, ConcernsDead(change), cancellationToken))
+            ? new ChangeResult(outcome, await AnnounceAsync(current, last, change, cancellationToken))
             : await ChangeAsync(change, cancellationToken);
 
         // The announcement does not wait for nodes that are considered dead, and those may be the majority.
@@ -248,9 +248,6 @@ public sealed class MetadataService : IMetadataView, IMetadataChanger, IEpochGat
         _log.Dispose();
         _stopping.Dispose();
     }
-
-    private static bool ConcernsDead(MetadataChange change) =>
-        change is RoleChange { MayRevokeAccess: true } or AlterTable { StartsFeed: true };
 
     /// <summary>The outcome of creating what exists, if <see cref="IsInWorkingDatacenter"/>; otherwise null.</summary>
     private ChangeOutcome? OutcomeOfRepeatedCreate(MetadataChange change)
@@ -363,7 +360,7 @@ public sealed class MetadataService : IMetadataView, IMetadataChanger, IEpochGat
         var metadata = _log.Current;
         if (_log.Entry(metadata.Epoch) is { } last)
         {
-            await AnnounceAsync(metadata, last, concernsDead: false, _stopping.Token);
+            await AnnounceAsync(metadata, last, change: null, _stopping.Token);
         }
 
         // An operator who has accepted an old store has confirmed its loss already.
@@ -383,9 +380,9 @@ public sealed class MetadataService : IMetadataView, IMetadataChanger, IEpochGat
         }
     }
 
-    private Task<string?> AnnounceAsync(ClusterMetadata metadata, byte[] entry, bool concernsDead, CancellationToken cancellationToken)
+    private Task<string?> AnnounceAsync(ClusterMetadata metadata, byte[] entry, MetadataChange? change, CancellationToken cancellationToken)
     {
         var others = metadata.Nodes.Values.Where(node => node.Id != _self.Id).ToList();
-        return _announcer.AnnounceAsync(metadata.Epoch, entry, others, concernsDead, cancellationToken);
+        return _announcer.AnnounceAsync(metadata.Epoch, entry, others, change, cancellationToken);
     }
 }

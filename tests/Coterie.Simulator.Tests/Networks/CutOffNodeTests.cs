@@ -106,6 +106,23 @@ public sealed class CutOffNodeTests
         Assert.Equal(epoch, script.Cluster.Nodes[Apart].LastMetadata.Epoch);
     });
 
+    /// <summary>The node cannot know of the change, and a write at ONE needs no other node.</summary>
+    [Theory]
+    [InlineData("TRUNCATE s.old")]
+    [InlineData("DROP TABLE s.old")]
+    [InlineData("DROP KEYSPACE s")]
+    [InlineData("ALTER TABLE s.old DROP v")]
+    public void A_change_that_drops_data_warns_that_the_node_still_accepts_writes(string change) => Script.Run(new(), script =>
+    {
+        CreateSchemaAndCutOff(script);
+        var answer = script.AskOnce(change, 0);
+
+        Assert.Equal(CqlOutcome.Ok, script.AskOnce("INSERT INTO s.old (k, v) VALUES (1, 1)", Apart, RegisterWorkloadOptions.One).Outcome);
+        var warning = Assert.Single(answer.Warnings);
+        Assert.Contains(script.Cluster.Nodes[Apart].Peer.ToString(), warning, StringComparison.Ordinal);
+        Assert.Contains("dropped with the old data", warning, StringComparison.Ordinal);
+    });
+
     [Fact]
     public void A_new_client_starts_and_prepares_though_only_the_cut_off_node_answers_quickly() => Script.Run(new(), static script =>
     {

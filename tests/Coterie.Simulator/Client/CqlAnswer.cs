@@ -27,5 +27,8 @@ public sealed record CqlAnswer(CqlOutcome Outcome, string Text, IReadOnlyList<by
     /// <summary>The write type of a write timeout error; otherwise null.</summary>
     public string? WriteType { get; init; }
 
+    /// <summary>The warnings that came with a result.</summary>
+    public IReadOnlyList<string> Warnings { get; init; } = [];
+
     public static CqlAnswer Broken(string why) => new(CqlOutcome.Broken, why, []);
 }

@@ -22,12 +22,10 @@ internal static class CqlAnswers
     public static CqlAnswer Read(byte flags, byte opcode, byte[] body)
     {
         var cursor = new BodyCursor(body);
-        if ((flags & WarningsFlag) != 0)
+        string[] warnings = (flags & WarningsFlag) != 0 ? new string[cursor.Short()] : [];
+        for (var at = 0; at < warnings.Length; at++)
         {
-            for (var count = cursor.Short(); count > 0; count--)
-            {
-                cursor.Text();
-            }
+            warnings[at] = cursor.Text();
         }
 
         if ((flags & PayloadFlag) != 0)
@@ -43,11 +41,14 @@ internal static class CqlAnswers
         {
             AuthenticateOpcode => new CqlAnswer(CqlOutcome.Ok, Authenticate, []),
             ReadyOpcode or AuthSuccessOpcode => new CqlAnswer(CqlOutcome.Ok, "ready", []),
-            ResultOpcode => cursor.Int() == RowsKind ? Rows(ref cursor) : new CqlAnswer(CqlOutcome.Ok, "result", []),
+            ResultOpcode => Result(ref cursor) with { Warnings = warnings },
             ErrorOpcode => Error(cursor.Int(), cursor.Text(), ref cursor),
             _ => new CqlAnswer(CqlOutcome.Refused, $"opcode {opcode}", []),
         };
     }
+
+    private static CqlAnswer Result(ref BodyCursor cursor) =>
+        cursor.Int() == RowsKind ? Rows(ref cursor) : new CqlAnswer(CqlOutcome.Ok, "result", []);
 
     private static CqlAnswer Error(int code, string text, ref BodyCursor cursor)
     {

@@ -54,6 +54,7 @@ public sealed partial class DotNetClients(SimulatedCluster cluster, ClientKind k
             return new CqlAnswer(CqlOutcome.Ok, "", [.. result.Rows.Select(static row => Array.ConvertAll(row, static value => value?.ToArray()))])
             {
                 PagingState = result.PagingState?.ToArray(),
+                Warnings = result.Warnings,
             };
         }
         catch (Exception e)

@@ -12,7 +12,8 @@ namespace Coterie.Simulator.Workloads;
 
 /// <summary>
 /// Each client fills a table in a keyspace of its own, changes it once, and writes further rows. In the end, what an acknowledged change
-/// removed must be gone, all other acknowledged rows must be there, and what was dropped or truncated must be restorable.
+/// removed must be gone, all other acknowledged rows must be there, and what was dropped or truncated must be restorable. After a change
+/// that not every node has confirmed, each later row must be in either the new table or the restored one.
 /// </summary>
 internal sealed class TableChangeWorkload
 {
@@ -89,24 +90,23 @@ internal sealed class TableChangeWorkload
     private async Task StepAsync(CqlClient connection, Table table)
     {
         var step = table.Steps++;
+        var insert = $"INSERT INTO $.t (k, v, c) VALUES ({step}, 1, {(step < Rows ? "1" : "null")})";
         if (step == Rows)
         {
-            table.IsChanged = await SendAsync(table.Change.Statements[0]);
+            var answer = await SendAsync(table.Change.Statements[0]);
+            (table.IsChanged, table.IsConfirmed) = (answer.Outcome == CqlOutcome.Ok, answer is { Outcome: CqlOutcome.Ok, Warnings: [] });
             foreach (var statement in table.Change.Statements.Skip(1))
             {
                 await SendAsync(statement);
             }
         }
-        else if (step <= 2 * Rows && await SendAsync($"INSERT INTO $.t (k, v, c) VALUES ({step}, 1, {(step < Rows ? "1" : "null")})"))
+        else if (step <= 2 * Rows && await SendAsync(insert) is { Outcome: CqlOutcome.Ok })
         {
             (step < Rows ? table.Before : table.After).Add(step);
         }
 
-        async Task<bool> SendAsync(string statement)
-        {
-            var request = new CqlRequest(table.Text(statement), Quorum);
-            return (await Clients.QueryAsync(connection, request, Timeout)).Outcome == CqlOutcome.Ok;
-        }
+        Task<CqlAnswer> SendAsync(string statement) =>
+            Clients.QueryAsync(connection, new CqlRequest(table.Text(statement), Quorum), Timeout);
     }
 
     private bool HasFirstId(Table table) => _cluster.Newest.Table(table.Keyspace, "t")?.StorageId == table.Id;
@@ -138,9 +138,9 @@ internal sealed class TableChangeWorkload
                 : Missing([.. table.Before, .. table.After], rows, name);
         }
 
-        // If the change had no answer, it may have taken effect after any of the later rows.
+        table.Late.AddRange(table.After.Where(key => !rows.ContainsKey(key)));
         return table.Before.Exists(rows.ContainsKey) ? $"{name} has a row from before {table.Change.Statements[0]}"
-            : table.IsChanged ? Missing(table.After, rows, name)
+            : table.IsConfirmed ? Missing(table.After, rows, name)
             : null;
     }
 
@@ -170,7 +170,7 @@ internal sealed class TableChangeWorkload
         _cluster.AwaitServing(_limit);
         _cluster.AwaitPaxos(_limit);
         _cluster.Probes.Hit("dropped table restored");
-        return Missing(table.Before, Read(table.Keyspace, name), $"the restored {table.Keyspace}.{name}");
+        return Missing([.. table.Before, .. table.Late], Read(table.Keyspace, name), $"the restored {table.Keyspace}.{name}");
     }
 
     /// <summary>Returns each row's key, with its value of the column that may be dropped. A missing table has no rows.</summary>
@@ -199,10 +199,16 @@ internal sealed class TableChangeWorkload
         /// <summary>Whether the change was acknowledged.</summary>
         public bool IsChanged { get; set; }
 
+        /// <summary>Whether the change was acknowledged without a warning, so that every node had applied it.</summary>
+        public bool IsConfirmed { get; set; }
+
         /// <summary>The keys of the rows that were acknowledged before the change was sent.</summary>
         public List<int> Before { get; } = [];
 
         public List<int> After { get; } = [];
+
+        /// <summary>The keys among <see cref="After"/> that the new table lacks.</summary>
+        public List<int> Late { get; } = [];
 
         public string Text(string statement) => statement.Replace("$", Keyspace, StringComparison.Ordinal);
     }
