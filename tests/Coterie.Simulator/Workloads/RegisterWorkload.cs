@@ -139,13 +139,15 @@ public sealed class RegisterWorkload
 
     /// <summary>
     /// A failed write can be read and then lose its own row with a disk, since read repair copies only the register. Only reads then have
-    /// its timestamp.
+    /// its timestamp. With server timestamps, its second round can be lost like that too, which leaves the first one's lower timestamp.
     /// </summary>
-    private static void LearnLostTimestamps(RegisterHistory history)
+    private void LearnLostTimestamps(RegisterHistory history)
     {
-        foreach (var write in history.Writes.Where(static write => write is { Timestamp: null, Acknowledged: null }))
+        var hasRounds = _options.Timestamps == TimestampSource.Server;
+        foreach (var write in history.Writes.Where(write => write.Acknowledged is null && (write.Timestamp is null || hasRounds)))
         {
-            write.Timestamp = history.Reads.Where(read => read.Value == write.Value).Max(static read => read.Timestamp);
+            var reads = history.Reads.Where(read => read.Value == write.Value);
+            write.Timestamp = reads.Select(static read => read.Timestamp).Append(write.Timestamp).Max();
         }
     }
 
