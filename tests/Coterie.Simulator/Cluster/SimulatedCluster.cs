@@ -198,9 +198,13 @@ public sealed class SimulatedCluster
                 if (successor is not null && metadata.MemberAt(successor.Peer) is null && _nodes.Contains(successor))
                 {
                     // The old node has left on its own in the meantime, so the new one joins without replacing it.
-                    successor.Crash(silent: false);
+                    // If a fault has stopped it, the end of that fault starts it.
                     (successor.Replaces, successor.MayBeRefused) = (null, false);
-                    successor.Start();
+                    if (successor.Machine.Process is not null)
+                    {
+                        successor.Crash(silent: false);
+                        successor.Start();
+                    }
                 }
 
                 Simulation.Network.After(comesBackAfter, () => ComeBack(gone));
@@ -298,10 +302,15 @@ public sealed class SimulatedCluster
         }
     }
 
+    /// <summary>
+    /// Runs until every node serves and no range moves. If the ranges have moved on when the limit has passed, it applies once more,
+    /// because moves can be queued, and each takes time in proportion to the tables and replicas.
+    /// </summary>
     /// <exception cref="SimulationViolationException">Some node is not serving clients within the limit.</exception>
     public void AwaitServing(TimeSpan limit)
     {
-        if (!Simulation.RunUntil(() => _givenUp.Count == 0 && _nodes.TrueForAll(static node => node.IsAtRest), limit))
+        var ring = Newest.Ring.Epoch;
+        if (!Simulation.RunUntil(IsAtRest, limit) && (Newest.Ring.Epoch == ring || !Simulation.RunUntil(IsAtRest, limit)))
         {
             var missing = string.Join(", ", _nodes.Where(static node => !node.IsServing)
                 .Select(static node => $"{node.Machine.Name}, which is {node.Node?.Status.Description ?? "down"},"));
@@ -313,6 +322,8 @@ public sealed class SimulatedCluster
             // Give the nodes time to remove the ranges that they handed over.
             Simulation.RunFor(TimeSpan.FromSeconds(2));
         }
+
+        bool IsAtRest() => _givenUp.Count == 0 && _nodes.TrueForAll(static node => node.IsAtRest);
     }
 
     private void ComeBack(SimulatedNode gone)
