@@ -12,7 +12,13 @@ namespace Coterie.Simulator.Checkers;
 public static class BatchLeftovers
 {
     /// <returns>A description of one leftover, or null if there is none.</returns>
-    public static string? In(SimulatedCluster cluster, string keyspace)
+    public static string? In(SimulatedCluster cluster, string keyspace) =>
+        AllIn(cluster, keyspace).Select(static leftover => leftover.Description).FirstOrDefault();
+
+    public static bool HasRecord(SimulatedCluster cluster, string keyspace) =>
+        AllIn(cluster, keyspace).Any(static leftover => leftover.IsRecord);
+
+    private static IEnumerable<(bool IsRecord, string Description)> AllIn(SimulatedCluster cluster, string keyspace)
     {
         var tables = cluster.Newest.Keyspaces[keyspace].Tables.Values.ToDictionary(static table => table.StorageId);
         foreach (var node in cluster.Nodes)
@@ -24,12 +30,11 @@ public static class BatchLeftovers
                     && Has(cursor.Value, isRecord ? ItemSchema.ItemColumn.Value : PartitionIntent.Column.Value)
                     && node.Node!.Maps!.For(table.Keyspace)!.Lookup(DataKey.TokenOf(cursor.Key)).Contains(node.Node.Id))
                 {
-                    return $"{node.Machine.Name} still has a {(isRecord ? "record" : "hold")} in {table.Name} at {Convert.ToHexString(cursor.Key)}";
+                    var (kind, key) = (isRecord ? "record" : "hold", Convert.ToHexString(cursor.Key));
+                    yield return (isRecord, $"{node.Machine.Name} still has a {kind} in {table.Name} at {key}");
                 }
             }
         }
-
-        return null;
     }
 
     private static bool Has(ReadOnlySpan<byte> row, int column)

@@ -34,6 +34,14 @@ public sealed record LeaderBatchRun : WorkloadRun
     private void Check(SimulatedCluster cluster, LeaderBatchWorkload workload, RunReport report)
     {
         var remains = AwaitEnded(cluster);
+        if (remains is not null && workload.Pool.Failed > 0 && !BatchLeftovers.HasRecord(cluster, Keyspace))
+        {
+            // No record lists an intent that arrived after its batch was aborted, so it stays until another batch meets it.
+            cluster.Probes.Hit("intent without a record");
+            workload.TouchAll(HealLimit);
+            remains = AwaitEnded(cluster);
+        }
+
         (report.Succeeded, report.Failed) = (workload.Pool.Succeeded, workload.Pool.Failed);
         cluster.Probes.Hit("batch timed out after its commit", workload.Promised);
         report.Wrong = cluster.BrokenGroup ?? workload.Check(HealLimit) ?? remains;

@@ -44,6 +44,15 @@ public sealed class LeaderBatchWorkload
 
     public void Start() => Pool.Start(ActAsync, ThinkTime);
 
+    /// <summary>Writes one batch to all partitions, which changes no list.</summary>
+    public void TouchAll(TimeSpan limit)
+    {
+        var writes = Enumerable.Range(0, Lists).Select(list => list % 2 == 0
+            ? $"INSERT INTO {TableOf(list)} (k) VALUES ({list}); "
+            : $"INSERT INTO {TableOf(list)} (k, c) VALUES ({list}, 0); ");
+        Pool.Insist($"BEGIN BATCH {string.Concat(writes)}APPLY BATCH", RegisterWorkloadOptions.Quorum, limit);
+    }
+
     /// <summary>Reads and checks every list within the time limit. Call it after healing, once all batches have finished.</summary>
     /// <returns>A description of the violation, or null if there is none.</returns>
     public string? Check(TimeSpan limit)
