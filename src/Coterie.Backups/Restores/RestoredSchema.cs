@@ -66,9 +66,9 @@ internal sealed class RestoredSchema(
             CheckNotStopped(filled);
         }
 
-        if (name != step.Target)
+        if (name != step.Target && await ChangeAsync(new ReplaceTable(table.Keyspace, name, step.Target), cancellationToken) is { } warning)
         {
-            await ChangeAsync(new ReplaceTable(table.Keyspace, name, step.Target), cancellationToken);
+            note($"{step.Table.FullName} is replaced. {warning}");
         }
 
         await ChangeAsync(SetComment(table.Keyspace, name, comment), cancellationToken);
@@ -186,12 +186,11 @@ internal sealed class RestoredSchema(
         }
     }
 
-    private async Task ChangeAsync(MetadataChange change, CancellationToken cancellationToken)
+    /// <summary>Applies a metadata change, or throws if it is rejected. Returns the warning about nodes that have missed it.</summary>
+    private async Task<string?> ChangeAsync(MetadataChange change, CancellationToken cancellationToken)
     {
-        if (await RefusalAsync(change, cancellationToken) is { } refusal)
-        {
-            throw new TableRestoreException(refusal);
-        }
+        var (outcome, warning) = await ProposeAsync(change, cancellationToken);
+        return outcome.Refusal == ChangeRefusal.None ? warning : throw new TableRestoreException(outcome.Message);
     }
 
     /// <summary>Applies a metadata change. Returns the reason if it is rejected, or null on success.</summary>

@@ -42,8 +42,8 @@ internal sealed class MetadataAnnouncer(IMessenger messenger, ILiveness liveness
     }
 
     /// <summary>
-    /// Describes what a node that has missed the change can still do; null if that is harmless. A node that is considered dead may only be
-    /// partitioned. It then still grants revoked permissions, and accepts writes for dropped data or without marking them for a new feed.
+    /// Describes what a node that has missed the change can still do; null if that is harmless. Even a node that is considered dead may be
+    /// serving clients. It then grants revoked permissions, and accepts writes for dropped data or without marking them for a new feed.
     /// </summary>
     private static string? RiskOfMissing(MetadataChange? change) => change switch
     {

@@ -203,6 +203,12 @@ public sealed class MetadataService : IMetadataView, IMetadataChanger, IEpochGat
 
             var (outcome, entry) = await _proposer.DecideAsync(change.At(_time.GetUtcNow(), _log.Current.FormatLevel), cancellationToken);
             var warning = entry is null ? null : await AnnounceAsync(outcome.Metadata, entry, change, cancellationToken);
+            if (warning is not null && change is DroppingChange)
+            {
+                // DynamoDB's protocol cannot carry a warning.
+                _logger.DropUnconfirmed(change.GetType().Name, warning);
+            }
+
             return new ChangeResult(outcome, warning);
         }
         finally

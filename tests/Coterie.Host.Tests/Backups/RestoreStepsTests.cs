@@ -277,6 +277,16 @@ public sealed class RestoreStepsTests
     }
 
     [Fact]
+    public async Task A_replacement_reports_the_nodes_that_have_missed_it()
+    {
+        var cluster = new MadeUpCluster(With("a"), Part("one", With("a"))) { Warning = "Node 3 is away." };
+
+        await cluster.RestoreAsync(All with { Replace = true });
+
+        Assert.Equal(["shop.a is replaced. Node 3 is away."], cluster.Notes);
+    }
+
+    [Fact]
     public void Only_a_changed_loss_makes_a_restore_fill_a_table_again()
     {
         var (one, two) = (Members.Id(1), Members.Id(2));
@@ -327,6 +337,11 @@ public sealed class RestoreStepsTests
 
         public string? RefusedTable { get; set; }
 
+        /// <summary>The warning that every change returns.</summary>
+        public string? Warning { get; init; }
+
+        public List<string> Notes { get; } = [];
+
         /// <summary>A concurrent schema change, applied while a table is being filled.</summary>
         public MetadataChange? Meanwhile { get; init; }
 
@@ -335,7 +350,7 @@ public sealed class RestoreStepsTests
             var steps = await RestoreSteps.OfAsync(request, Metadata, Guid.NewGuid(), name => Task.FromResult<IReadOnlyList<BackupPart>>(
                 Backups.FindLast(parts => name is null || parts[0].Description.Backup == name) ?? throw new BackupException("there is no backup")));
             steps.Check();
-            var schema = new RestoredSchema(this, () => Metadata, steps.Plan.Metadata, TimeProvider.System, static _ => { });
+            var schema = new RestoredSchema(this, () => Metadata, steps.Plan.Metadata, TimeProvider.System, Notes.Add);
             await steps.RunAsync(schema, (place, _) => FillAsync(steps.Left[place]), static _ => { }, CancellationToken.None);
             return steps;
         }
@@ -363,7 +378,7 @@ public sealed class RestoreStepsTests
             var isRefused = change is CreateTable create && create.Table.Name == RefusedTable;
             var outcome = MetadataTransition.Apply(Metadata, isRefused ? new DropTable("shop", "missing", IfExists: false) : change);
             Metadata = outcome.Metadata;
-            return Task.FromResult(new ChangeResult(outcome, null));
+            return Task.FromResult(new ChangeResult(outcome, Warning));
         }
 
         private Task FillAsync(RestoreStep step)

@@ -3,8 +3,10 @@ using System.Text;
 using Coterie.Cluster.Metadata.View;
 using Coterie.Dynamo.Tables;
 using Coterie.Model.Metadata.Access;
+using Coterie.Model.Metadata.Drops;
 using Coterie.Server.Dynamo;
 using Coterie.Simulator.Client;
+using Coterie.Simulator.Cluster;
 using Coterie.Simulator.Kernel;
 using Coterie.Simulator.Mistakes;
 using Coterie.Simulator.Tests.Items;
@@ -23,6 +25,8 @@ public sealed class CutOffNodeTests
 
     private static readonly string[] Schema =
         [$"CREATE KEYSPACE IF NOT EXISTS s {Replication}", "CREATE TYPE IF NOT EXISTS s.point (x int)", OldTable];
+
+    public static TheoryData<string> Drops { get; } = ["TRUNCATE s.old", "DROP TABLE s.old", "DROP KEYSPACE s", "ALTER TABLE s.old DROP v"];
 
     [Fact]
     [Quick]
@@ -108,10 +112,7 @@ public sealed class CutOffNodeTests
 
     /// <summary>The node cannot know of the change, and a write at ONE needs no other node.</summary>
     [Theory]
-    [InlineData("TRUNCATE s.old")]
-    [InlineData("DROP TABLE s.old")]
-    [InlineData("DROP KEYSPACE s")]
-    [InlineData("ALTER TABLE s.old DROP v")]
+    [MemberData(nameof(Drops))]
     public void A_change_that_drops_data_warns_that_the_node_still_accepts_writes(string change) => Script.Run(new(), script =>
     {
         CreateSchemaAndCutOff(script);
@@ -121,6 +122,44 @@ public sealed class CutOffNodeTests
         var warning = Assert.Single(answer.Warnings);
         Assert.Contains(script.Cluster.Nodes[Apart].Peer.ToString(), warning, StringComparison.Ordinal);
         Assert.Contains("dropped with the old data", warning, StringComparison.Ordinal);
+    });
+
+    [Theory]
+    [MemberData(nameof(Drops))]
+    public void A_change_that_drops_data_has_no_warning_if_every_node_has_confirmed_it(string change) => Script.Run(new(), script =>
+    {
+        script.Must(Schema);
+
+        Assert.Empty(script.Must(new CqlRequest(change, RegisterWorkloadOptions.Quorum)).Warnings);
+        Assert.Equal(0, script.Cluster.Probes["log DropUnconfirmed"]);
+    });
+
+    [Fact]
+    public void A_write_that_missed_a_truncation_is_logged_as_a_risk_and_comes_back_with_the_old_rows() => Script.Run(new(), static script =>
+    {
+        var cluster = script.Cluster;
+        CreateSchemaAndCutOff(script);
+        script.Must("TRUNCATE s.old");
+        Assert.Equal(1, cluster.Probes["log DropUnconfirmed"]);
+        Assert.Equal(CqlOutcome.Ok, script.AskOnce("INSERT INTO s.old (k) VALUES (1)", Apart, RegisterWorkloadOptions.One).Outcome);
+
+        cluster.Simulation.Network.HealAll();
+        script.Wait(30);
+        Assert.Empty(script.Longs("SELECT k FROM s.old", RegisterWorkloadOptions.All));
+        var dropped = Assert.Single(DroppedThing.AllOf(cluster.Newest));
+        SimulatedCluster.TryChange(cluster.Nodes[0], new UndropTable(dropped.Name, "s", "restored", Guid.Empty));
+        script.Await(() => cluster.Newest.Table("s", "restored") is not null);
+        Assert.Single(script.Ask(new CqlRequest("SELECT k FROM s.restored", RegisterWorkloadOptions.All)).Rows);
+    });
+
+    [Fact]
+    public void One_node_that_has_missed_a_truncation_cannot_write_to_the_old_rows_at_QUORUM() => Script.Run(new(), static script =>
+    {
+        script.Must(Schema);
+        script.Cluster.Nodes[Apart].SyncLatencyMax = TimeSpan.FromDays(10);
+        Assert.Single(script.AskOnce("TRUNCATE s.old", 0).Warnings);
+
+        Assert.NotEqual(CqlOutcome.Ok, script.AskOnce("INSERT INTO s.old (k) VALUES (1)", Apart).Outcome);
     });
 
     [Fact]

@@ -16,13 +16,13 @@ public interface IMetadataChanger
 {
     /// <summary>
     /// Commits the change, applies it locally, announces it, and waits up to 5 s for all live nodes to apply it.
-    /// <see cref="ChangeResult.Warning"/> names those that have not.
+    /// <see cref="ChangeResult.Warning"/> names those that have not, and also the dead ones if missing this change is harmful.
     /// </summary>
     /// <exception cref="MetadataUnavailableException">No majority of voters answered in time. The change may still be decided later.</exception>
     Task<ChangeResult> ChangeAsync(MetadataChange change, CancellationToken cancellationToken);
 }
 
-/// <summary>The outcome of a metadata change, with a warning for the client if some live nodes have not applied it yet.</summary>
+/// <summary>The outcome of a metadata change, with a warning for the client if some nodes have not applied it yet.</summary>
 public sealed record ChangeResult(ChangeOutcome Outcome, string? Warning);
 
 /// <summary>Thrown when a majority of the metadata log's voters cannot be reached.</summary>
