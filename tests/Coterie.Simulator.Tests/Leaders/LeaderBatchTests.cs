@@ -1,5 +1,7 @@
+using Coterie.Coordinator.Routing;
 using Coterie.Simulator.Checkers;
 using Coterie.Simulator.Client;
+using Coterie.Simulator.Cluster;
 using Coterie.Simulator.Faults;
 using Coterie.Simulator.Mistakes;
 using Coterie.Simulator.Runs;
@@ -30,6 +32,14 @@ public sealed class LeaderBatchTests
         (asItShouldBe with { Cluster = asItShouldBe.Cluster with { Tampering = static _ => IntentMistakes.NothingIsCompared() } })
             .MustBeFound(asItShouldBe, 10, "is gone", "missed", "is torn", "twice", "no one order");
     }
+
+    [Fact]
+    public void A_record_that_outlives_its_batch_is_found() =>
+        MustBeFound(static (node, own) => new BatchLeftoverMistakes.KeptRecord(node, own).All, "still has a record");
+
+    [Fact]
+    public void An_intent_that_remains_although_no_batch_failed_is_found() =>
+        MustBeFound(static (node, own) => new BatchLeftoverMistakes.StrayIntent(node, own).All, "still has a hold");
 
     [Theory]
     [InlineData(false)]
@@ -62,6 +72,12 @@ public sealed class LeaderBatchTests
             script.Wait(5);
         }
     });
+
+    private static void MustBeFound(Func<SimulatedNode, Coordinators, Coordinators> mistake, string because)
+    {
+        var asItShouldBe = new LeaderBatchRun { Faults = FaultOptions.None };
+        (asItShouldBe with { Cluster = asItShouldBe.Cluster with { ItemCoordinators = mistake } }).MustBeFound(asItShouldBe, 10, because);
+    }
 
     private static LeaderBatchRun Unlucky(LeaderBatchRun run) => run with { Cluster = run.Cluster with { ItemCoordinators = static (node, own) => new LostRelease(node, own).All } };
 }

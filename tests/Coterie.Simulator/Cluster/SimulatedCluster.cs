@@ -309,12 +309,13 @@ public sealed class SimulatedCluster
     /// <exception cref="SimulationViolationException">Some node is not serving clients within the limit.</exception>
     public void AwaitServing(TimeSpan limit)
     {
-        var ring = Newest.Ring.Epoch;
+        var (ring, began) = (Newest.Ring.Epoch, Simulation.Now);
         if (!Simulation.RunUntil(IsAtRest, limit) && (Newest.Ring.Epoch == ring || !Simulation.RunUntil(IsAtRest, limit)))
         {
             var missing = string.Join(", ", _nodes.Where(static node => !node.IsServing)
                 .Select(static node => $"{node.Machine.Name}, which is {node.Node?.Status.Description ?? "down"},"));
-            throw new SimulationViolationException($"{missing} did not serve clients within {limit} (seed {Simulation.Seed}).\n{DescribeRing()}\n{Log.Tail(60)}");
+            throw new SimulationViolationException(
+                $"{missing} did not serve clients within {Simulation.Now - began} (seed {Simulation.Seed}).\n{DescribeRing()}\n{Log.Tail(60)}");
         }
 
         if (_nodes.Exists(static node => node.Node!.Metadata.Ring.Epoch.Value > 0))

@@ -7,7 +7,8 @@ namespace Coterie.Simulator.Runs;
 
 /// <summary>
 /// Runs multi-partition logged batches in a leader-based keyspace under faults. After healing, the nodes must finish every batch unaided.
-/// Each must then be in all its partitions exactly once or in none, in the same order everywhere.
+/// Each must then be in all its partitions exactly once or in none, in the same order everywhere. Only if a batch has failed may an intent
+/// remain, which the next batch must remove.
 /// </summary>
 public sealed record LeaderBatchRun : WorkloadRun
 {
@@ -34,7 +35,7 @@ public sealed record LeaderBatchRun : WorkloadRun
     private void Check(SimulatedCluster cluster, LeaderBatchWorkload workload, RunReport report)
     {
         var remains = AwaitEnded(cluster);
-        if (remains is not null && workload.Pool.Failed > 0 && !BatchLeftovers.HasRecord(cluster, Keyspace))
+        if (remains is not null && workload.Uncommitted > 0 && !BatchLeftovers.HasRecord(cluster, Keyspace))
         {
             // No record lists an intent that arrived after its batch was aborted, so it stays until another batch meets it.
             cluster.Probes.Hit("intent without a record");

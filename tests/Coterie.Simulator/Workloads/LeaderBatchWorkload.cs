@@ -34,6 +34,9 @@ public sealed class LeaderBatchWorkload
     /// <summary>How many batches timed out after they had committed.</summary>
     public int Promised { get; private set; }
 
+    /// <summary>How many batches failed before they were known to have committed.</summary>
+    public int Uncommitted { get; private set; }
+
     public void CreateTables(Replication replication, TimeSpan limit) => Pool.Prepare(
         [
             $"CREATE KEYSPACE IF NOT EXISTS {_keyspace} WITH replication = {replication} AND consistency = 'global'",
@@ -91,6 +94,7 @@ public sealed class LeaderBatchWorkload
         var answer = await WriteAsync(connection, lists, value, $"BEGIN BATCH {string.Concat(lists.Select(list => $"{Append(list, value)}; "))}APPLY BATCH");
         batch.IsPromised = answer.Outcome == CqlOutcome.Ok || answer.WriteType == "BATCH";
         Promised += answer.WriteType == "BATCH" ? 1 : 0;
+        Uncommitted += batch.IsPromised ? 0 : 1;
     }
 
     private async Task<CqlAnswer> WriteAsync(CqlClient connection, int[] lists, string value, string statement)

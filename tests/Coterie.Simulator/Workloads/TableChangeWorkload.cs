@@ -13,12 +13,18 @@ namespace Coterie.Simulator.Workloads;
 /// <summary>
 /// Each client fills a table in a keyspace of its own, changes it once, and writes further rows. In the end, what an acknowledged change
 /// removed must be gone, all other acknowledged rows must be there, and what was dropped or truncated must be restorable. After a change
-/// that not every node has confirmed, each later row must be in either the new table or the restored one.
+/// that not every node has confirmed, each later row must be in either the new table or the restored one, and may lack its
+/// value of a column that was dropped and added again.
 /// </summary>
 internal sealed class TableChangeWorkload
 {
     /// <summary>The number of rows before the change, and after it.</summary>
     private const int Rows = 8;
+
+    /// <summary>The value of the column that may be dropped, in the rows from before the change.</summary>
+    private const int OldValue = 1;
+
+    private const int NewValue = 2;
 
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
 
@@ -90,7 +96,7 @@ internal sealed class TableChangeWorkload
     private async Task StepAsync(CqlClient connection, Table table)
     {
         var step = table.Steps++;
-        var insert = $"INSERT INTO $.t (k, v, c) VALUES ({step}, 1, {(step < Rows ? "1" : "null")})";
+        var insert = $"INSERT INTO $.t (k, v, c) VALUES ({step}, 1, {(step < Rows ? OldValue : NewValue)})";
         if (step == Rows)
         {
             var answer = await SendAsync(table.Change.Statements[0]);
@@ -133,8 +139,10 @@ internal sealed class TableChangeWorkload
         {
             var hasColumn = table is { IsChanged: true, Change.DropsColumn: true }
                 && table.Before.Exists(key => rows.GetValueOrDefault(key) is not null);
+            var lacksColumn = table.IsConfirmed && table.After.Exists(key => rows.GetValueOrDefault(key, NewValue) != NewValue);
             return table is { IsChanged: true, Change.DropsRows: true } ? $"{name} is unchanged after {table.Change.Statements[0]}"
                 : hasColumn ? $"{name} has a value of its dropped column"
+                : lacksColumn ? $"{name} lacks a value that was acknowledged after {table.Change.Statements[0]}"
                 : Missing([.. table.Before, .. table.After], rows, name);
         }
 
@@ -170,6 +178,7 @@ internal sealed class TableChangeWorkload
         _cluster.AwaitServing(_limit);
         _cluster.AwaitPaxos(_limit);
         _cluster.Probes.Hit("dropped table restored");
+        _cluster.Probes.Hit("row written to a dropped table", table.Late.Count);
         return Missing([.. table.Before, .. table.Late], Read(table.Keyspace, name), $"the restored {table.Keyspace}.{name}");
     }
 
