@@ -43,6 +43,7 @@ def test_refilling_a_lost_disk(site, page):
     three.begin()
     two.begin()
     until("the node is ready", lambda: two.tries(is_ready))
+    assert shop.ids_without(two, [one, three]) == ORDERS
 
     page.says("The command is refused while any node sees that replica alive.")
     accept = page.step("--accept-loss")

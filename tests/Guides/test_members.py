@@ -5,7 +5,7 @@ import shutil
 import pytest
 import shop
 from machines import start, until
-from shop import ORDERS, RARE_REPAIRS
+from shop import NO_REPAIRS, ORDERS, RARE_REPAIRS
 
 pytestmark = pytest.mark.long
 
@@ -104,6 +104,69 @@ def test_replacing_and_removing_a_dead_node(site, page):
     assert shop.ids_of_sole_survivor(three[0], three[1:]) == ORDERS
 
 
+@pytest.mark.follows("guide/operate/dead-node.md", "Rare cases")
+def test_refilling_the_first_node_of_a_cluster_that_grew(site, page):
+    [first] = site.cluster(1)
+    others = [site.machine(f"10.0.0.{number}", Join=["10.0.0.1:7000"]) for number in (2, 3)]
+    start(*others)
+    shop.settle(first, 3)
+    shop.create(first)
+    page.says("`coterie status` reminds you")
+    assert "Join" in first.type("coterie status")
+
+    page.says("Replace that key with `Join` before you start the node with an empty disk")
+    shop.lose(others, first)
+    shutil.rmtree(first.data)
+    first.configure(InitialNodes=[], Join=["10.0.0.2:7000"])
+    start(first)
+    shop.settle(first, 3)
+    assert shop.ids_of_sole_survivor(first, others) == ORDERS
+
+
+@pytest.mark.follows("guide/operate/conflicts.md")
+def test_giving_conflicting_commands(site, page):
+    # No range moves without repairs, so each change stays unfinished.
+    *three, four = site.cluster(4, **NO_REPAIRS)
+    one = three[0]
+    shop.create(one)
+
+    def ask_for_copies(count):
+        return one.type(f"ALTER KEYSPACE shop WITH replication = {{'class': 'NetworkTopologyStrategy', 'dc1': {count}}}")
+
+    four.type("coterie leave --no-wait")
+    page.says("is refused while the node is alive")
+    one.type("coterie remove 10.0.0.4:9042 --yes", status=1)
+    page.says("is refused if it would leave fewer nodes than copies. The answer names the first node.")
+    assert four.address in one.type("coterie leave --no-wait", status=1)
+    page.says("is accepted, with a warning that names the node")
+    assert four.address in ask_for_copies(4)
+    page.says("**`leave --cancel`:** the node stays.")
+    assert "is staying" in four.type("coterie leave --cancel")
+
+    page.says("**`leave` of a node that those copies need** is refused.")
+    four.type("coterie leave --no-wait", status=1)
+    page.says("the last statement wins")
+    ask_for_copies(3)
+
+    page.says("**`leave` at the new node:** the node does not join.")
+    new = site.machine("10.0.0.5", Join=["10.0.0.1:7000"], **NO_REPAIRS)
+    new.begin()
+    until("the node is a member", lambda: len(one.members()) == 5 and new.tries("coterie ring"))
+    new.type("coterie leave --no-wait")
+
+    page.says("A dead node is removed")
+    four.type("coterie leave --no-wait")
+    shop.lose(three, four)
+    one.type("coterie remove 10.0.0.4:9042 --yes --no-wait")
+
+    page.says("No conflict between them loses data, and there is always a way forward.")
+    for machine in three:
+        machine.configure(**RARE_REPAIRS)
+        machine.restart()
+    shop.settle(one, 3)
+    assert shop.ids_of_sole_survivor(one, three[1:]) == ORDERS
+
+
 @pytest.mark.follows("guide/operate/lost-majority.md")
 def test_recovering_from_a_lost_majority(site, page):
     *dead, four, five = site.cluster(5)
@@ -126,7 +189,7 @@ def test_recovering_from_a_lost_majority(site, page):
 
 @pytest.mark.follows("guide/operate/replication.md")
 def test_changing_the_replication_factor(site, page):
-    one, *others = site.cluster(5)
+    one, *others = site.cluster(5, **RARE_REPAIRS)
     shop.create(one)
 
     page.says("To go from three copies to five")
@@ -135,6 +198,7 @@ def test_changing_the_replication_factor(site, page):
     shop.settle(one, 5)
     assert shop.ids_without(one, others) == ORDERS
 
+    # This shows that the extra copies are no longer read. The simulator checks that they leave the stores.
     page.says("When you lower the factor, the extra copies are dropped once the remaining ones have their data.")
     one.type(alter.replace("5", "1"))
     shop.settle(one, 5)
@@ -176,6 +240,30 @@ def test_moving_a_node_to_another_rack(site, page):
     # As the only node of one of three racks, it has a copy of every row.
     page.says("Some rows have to move to keep copies in different racks")
     assert shop.ids_of_sole_survivor(four, three) == ORDERS
+
+
+@pytest.mark.follows("guide/operate/move-node.md", "Moving a node to another data centre")
+def test_moving_a_node_to_another_data_centre(site, page):
+    one, two = site.cluster(2, **RARE_REPAIRS)
+    shop.create(one, "'dc1': 1")
+
+    page.says("A node cannot take its data to another data centre.")
+    two.stop()
+    two.configure(Datacenter="dc2")
+    two.begin()
+    assert two.wait_for_exit() == 78
+    two.configure(Datacenter="dc1")
+    start(two)
+
+    page.says("It must [leave](remove-node.md), and join there with an empty data directory.")
+    two.type("coterie leave")
+    two.wait_for_exit()
+    shutil.rmtree(two.data)
+    two.configure(Datacenter="dc2", InitialNodes=[], Join=["10.0.0.1:7000"])
+    start(two)
+    shop.settle(one, 2)
+    assert sorted(member["datacenter"] for member in one.members()) == ["dc1", "dc2"]
+    assert shop.ids_of_sole_survivor(one, [two]) == ORDERS
 
 
 @pytest.mark.follows("guide/operate/move-node.md")

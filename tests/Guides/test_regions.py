@@ -3,7 +3,7 @@
 import pytest
 import shop
 from machines import start, until
-from shop import ORDERS
+from shop import ORDERS, RARE_REPAIRS
 
 pytestmark = pytest.mark.long
 
@@ -26,11 +26,13 @@ def test_keeping_copies_in_each_region(site, page):
 
 @pytest.mark.follows("guide/regions/add-region.md")
 def test_adding_and_retiring_a_region(site, page):
-    old = site.cluster(3)
+    old = site.cluster(3, **RARE_REPAIRS)
     shop.create(old[0])
-    new = [site.machine(f"10.0.0.{number}", Datacenter="dc2", Join=["10.0.0.1:7000"]) for number in (4, 5, 6)]
+    new = [site.machine(f"10.0.0.{number}", Datacenter="dc2", Join=["10.0.0.1:7000"], **RARE_REPAIRS) for number in (4, 5, 6)]
     start(*new)
     old[0].type(page.step("'dc2': 3"))
+    shop.settle(old[0], 6)
+    assert shop.ids_without(new[0], old + new[1:]) == ORDERS
     shop.settle(old[0], 6)
     assert shop.ids(new[0], level="LOCAL_QUORUM") == shop.ids(old[0], level="LOCAL_QUORUM") == ORDERS
 
@@ -59,6 +61,7 @@ def test_giving_up_a_lost_region(site, page):
     assert "dc2" not in str(one.rows("SELECT replication FROM system_schema.keyspaces", "ONE"))
     assert shop.ids(one) == ORDERS
     until("the leader-based keyspace takes writes", lambda: one.tries("INSERT INTO bank.accounts (id) VALUES (100)"))
+    assert shop.ids(one, "bank.accounts", "QUORUM") == ORDERS | {100}
 
 
 @pytest.mark.follows("guide/regions/backups.md")

@@ -182,3 +182,35 @@ def test_resetting_floors_after_a_wrong_clock(site, page):
     page.says("Writes resume after three seconds, without a restart.")
     until("writes resume", lambda: one.tries(write))
     assert shop.ids(one) == ORDERS | {100}
+
+
+@pytest.mark.follows("consistency/deletes.md")
+def test_choosing_how_expired_rows_are_swept(site, page):
+    [one] = with_orders(site)
+
+    def run(statement, status=0):
+        return one.type(f"USE shop; {statement}", status=status)
+
+    create = page.step("CREATE TABLE events")
+    page.says("gets the option `sweep_expired = 'early'`")
+    run(create)
+    assert "sweep_expired = 'early'" in run("DESCRIBE TABLE events")
+
+    page.says("Turning the option on later is refused")
+    run(f"DROP TABLE events; {create.removesuffix(';')} AND sweep_expired = 'after_grace'")
+    turn_on = page.step("sweep_expired = 'early'")
+    run(turn_on, status=1)
+    run(page.step("gc_grace_seconds = 0"))
+    run(turn_on)
+    described = run("DESCRIBE TABLE events")
+    assert "sweep_expired = 'early'" in described and "gc_grace_seconds = 864000" in described
+
+    page.says("A write with a longer TTL, with none, or with its own `now_in_seconds` is refused.")
+    run(page.step("max_ttl"))
+    insert = "INSERT INTO readings (device, at, value) VALUES ('a', now(), 1)"
+    run(f"{insert} USING TTL 86401", status=1)
+    run(f"{insert} USING TTL 0", status=1)
+    page.says("The default TTL is `max_ttl`")
+    run(insert)
+    [row] = one.rows("SELECT ttl(value) AS left FROM shop.readings")
+    assert 80000 < row["left"] <= 86400

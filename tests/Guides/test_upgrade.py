@@ -2,6 +2,7 @@
 
 import pytest
 import shop
+from machines import start
 from shop import ORDERS
 
 pytestmark = pytest.mark.long
@@ -20,6 +21,22 @@ def test_raising_a_level_that_is_held(site, page):
     assert "level 11" not in one.type(page.step("coterie format"))
     page.says("Stored data stays as it is when the level rises")
     assert shop.ids_of_sole_survivor(one, others) == ORDERS
+
+
+@pytest.mark.follows("guide/upgrade.md", "How the level rises")
+def test_raising_the_level_without_an_absent_member(site, page):
+    one, two, three = site.cluster(3, **HELD)
+    shop.create(one)
+    shop.lose([one, two], three)
+    command = page.step("format raise")
+    one.type(command, status=1)
+
+    page.says("With `--without-absent` it does not wait for members that are down.")
+    one.type(f"{command} --without-absent")
+    start(three)
+    shop.settle(three, 3)
+    assert "level 11" not in three.type("coterie format")
+    assert shop.ids_of_sole_survivor(three, [one, two]) == ORDERS
 
 
 @pytest.mark.follows("guide/upgrade/format-levels.md")
