@@ -29,13 +29,14 @@ internal sealed class PartWriter(BackupContext node, PartUpload upload, bool isO
             // for a table that it does not know.
             await node.Cluster.CatchUpAsync();
 
-            // Find the lacking ranges before the checkpoint: a complete range might then be listed, but never the reverse.
-            var before = node.Metadata;
-            var lacks = await node.Replica.FindLackingAsync(isOfDatacenter, cancellationToken);
-            var checkpoint = await Disk.MakeCheckpointAsync();
+            // A range is listed as lacking if it was so at any time before the checkpoint ended.
+            using var placements = new PlacementWatch(node.Cluster.Metadata);
+            var (checkpoint, lacks) = await node.Replica.CopyAsync(Disk.MakeCheckpointAsync, isOfDatacenter, cancellationToken);
             try
             {
-                await UploadAsync(checkpoint, before, lacks, cancellationToken);
+                var metadata = node.Metadata;
+                lacks.AddRange(placements.GainedBy(node.Self, metadata));
+                await UploadAsync(checkpoint, placements.First, metadata, lacks, cancellationToken);
             }
             finally
             {
@@ -52,9 +53,9 @@ internal sealed class PartWriter(BackupContext node, PartUpload upload, bool isO
         }
     }
 
-    private async Task UploadAsync(string checkpoint, ClusterMetadata before, List<LackingRange> lacks, CancellationToken cancellationToken)
+    private async Task UploadAsync(
+        string checkpoint, ClusterMetadata before, ClusterMetadata metadata, List<LackingRange> lacks, CancellationToken cancellationToken)
     {
-        var metadata = node.Metadata;
         var description = PartDescription.Of(upload.Backup, node.Self, before, metadata, node.Time.GetUtcNow(), lacks) with
         {
             StampCeilings = StampCeilingsOf(metadata),

@@ -28,12 +28,31 @@ internal sealed class BackedUpReplica(NodeContext node, ClusterContext cluster, 
 
     public WriteTimestamp StampCeilingOf(StorageId table) => node.Stamps.GreatestOf(table);
 
-    public async Task<List<LackingRange>> FindLackingAsync(bool isOfDatacenter, CancellationToken cancellationToken)
+    public async Task<(string Checkpoint, List<LackingRange> Lacks)> CopyAsync(
+        Func<Task<string>> makeCheckpoint, bool isOfDatacenter, CancellationToken cancellationToken)
     {
-        var metadata = cluster.Metadata.Current;
+        var (metadata, openings) = (cluster.Metadata.Current, replica.Closed.Openings);
         var (undecided, behind) = (UndecidedAsync(metadata, isOfDatacenter, cancellationToken), BehindAsync(metadata, isOfDatacenter));
-        return [.. Incomplete(metadata), .. await undecided, .. await behind];
+        List<LackingRange> lacks = [.. Incomplete(metadata), .. await undecided, .. await behind];
+        var checkpoint = await makeCheckpoint();
+
+        // A Raft member removes its rows to fetch them again, which can begin at any moment. A split may have renamed the group meanwhile.
+        var closed =
+            from one in RaftRanges(metadata).Concat(RaftRanges(cluster.Metadata.Current))
+            where replica.Closed.WasClosedSince(one.Range.Replicas.Group, openings)
+            select new LackingRange(one.Keyspace, null, one.Range.Start.Value, one.Range.End.Value);
+        return (checkpoint, [.. closed.Concat(lacks).Distinct()]);
     }
+
+    /// <summary>Returns this node's ranges in leader-based keyspaces.</summary>
+    private List<(string Keyspace, TokenRange Range)> RaftRanges(ClusterMetadata metadata) =>
+    [
+        .. from keyspace in metadata.Keyspaces.Values
+           where keyspace.IsLeaderBased
+           from range in ReplicaMap.Create(metadata, keyspace, Datacenter).Ranges
+           where range.Replicas.Contains(cluster.Self)
+           select (keyspace.Name, range),
+    ];
 
     /// <summary>Returns the ranges whose data this node has lost and not yet recovered.</summary>
     private IEnumerable<LackingRange> Incomplete(ClusterMetadata metadata) =>
@@ -75,28 +94,24 @@ internal sealed class BackedUpReplica(NodeContext node, ClusterContext cluster, 
     /// </summary>
     private async Task<IEnumerable<LackingRange>> BehindAsync(ClusterMetadata metadata, bool isOfDatacenter)
     {
-        var statuses = replica.Groups.Status();
-        var closed = statuses.Where(static group => group.IsClosed).Select(static group => group.Group.Id).ToHashSet();
-        var ranges = metadata.Keyspaces.Values.Where(static keyspace => keyspace.IsLeaderBased)
-            .SelectMany(keyspace => ReplicaMap.Create(metadata, keyspace, Datacenter).Ranges.Select(range => (keyspace.Name, Range: range)))
-            .Where(one => one.Range.Replicas.Contains(cluster.Self)).ToList();
+        var ranges = RaftRanges(metadata);
         var groups = ranges.Select(static one => one.Range.Replicas).DistinctBy(static members => members.Group).ToList();
 
         // In a backup of one data centre, do not wait for a group whose majority is unreachable in other data centres. Back up the entries
         // that this node has applied, and report the index of the last one.
         var isWorking = isOfDatacenter && MemberMajority.IsSeenBeside(cluster.Self, metadata, cluster.Liveness);
-        var lastEntries = statuses
+        var lastEntries = replica.Groups.Status()
             .Where(status => isWorking && !status.IsClosed && groups.Exists(one => one.Group == status.Group.Id && IsCutOff(one)))
             .ToDictionary(static status => status.Group.Id, static status => (long?)status.Applied);
         groups.RemoveAll(members => lastEntries.ContainsKey(members.Group));
         var caughtUp = await Task.WhenAll(
             groups.Select(members => coordinator.Members.ConfirmAsync(members, cluster.Self, CatchUpTimeout)));
-        closed.UnionWith(groups.Where((_, i) => !caughtUp[i]).Select(static members => members.Group));
+        var behind = groups.Where((_, i) => !caughtUp[i]).Select(static members => members.Group).ToHashSet();
         return
             from one in ranges
             let lastEntry = lastEntries.GetValueOrDefault(one.Range.Replicas.Group)
-            where lastEntry is not null || closed.Contains(one.Range.Replicas.Group)
-            select new LackingRange(one.Name, null, one.Range.Start.Value, one.Range.End.Value) { LastEntry = lastEntry };
+            where lastEntry is not null || behind.Contains(one.Range.Replicas.Group)
+            select new LackingRange(one.Keyspace, null, one.Range.Start.Value, one.Range.End.Value) { LastEntry = lastEntry };
     }
 
     private bool IsCutOff(ReplicaSet members) =>

@@ -65,8 +65,8 @@ internal sealed class ReplicaRuntime : IAsyncDisposable
         RegisterHints();
         Batches = RegisterBatches();
         var groupTables = new GroupTables(cluster.Metadata, cluster.Maps);
-        var closed = new ClosedGroups(groupTables);
-        var guards = new ReadGuards(closed, Indexes, PendingProposals);
+        Closed = new ClosedGroups(groupTables);
+        var guards = new ReadGuards(Closed, Indexes, PendingProposals);
         var reads = new ReadHandler(replica, guards, node.Engine, node.Rows, node.Notes, node.CreateLogger<ReadHandler>())
         {
             Steps = steps,
@@ -81,7 +81,7 @@ internal sealed class ReplicaRuntime : IAsyncDisposable
             [node.Rows, node.Notes, reads.Writes, Feeds, new ConsensusWrites(node.Counters.Replica), cluster.UncheckedWrites];
         cluster.Messenger.Register(FeedOffers, Verb.FeedOffer);
         cluster.Messenger.Register(new FeedCheckHandler(Feeds, deletes.Index), Verb.FeedCheck);
-        Groups = RegisterGroups(groupTables, closed, out _raftMembership);
+        Groups = RegisterGroups(groupTables, out _raftMembership);
         _ranges = new RangeCleaner(
             cluster.Metadata, deletes, paxos.Evict, node.Engine, node.Writer, node.Time, new PendingHandover(cluster.Context, node.Engine),
             node.CreateLogger<RangeCleaner>());
@@ -128,6 +128,8 @@ internal sealed class ReplicaRuntime : IAsyncDisposable
 
     /// <summary>The Raft groups that this node is a member of.</summary>
     public GroupMembers Groups { get; }
+
+    public ClosedGroups Closed { get; }
 
     /// <summary>The partitions in which this replica has accepted a Paxos proposal without knowing its outcome.</summary>
     public PendingProposals PendingProposals { get; }
@@ -258,7 +260,7 @@ internal sealed class ReplicaRuntime : IAsyncDisposable
         return batches;
     }
 
-    private GroupMembers RegisterGroups(GroupTables groupTables, ClosedGroups closed, out RaftMembershipSync raftMembership)
+    private GroupMembers RegisterGroups(GroupTables groupTables, out RaftMembershipSync raftMembership)
     {
         var parts = new GroupParts
         {
@@ -269,7 +271,7 @@ internal sealed class ReplicaRuntime : IAsyncDisposable
             Tables = _tables,
             Messenger = _cluster.Messenger,
             GroupTables = groupTables,
-            Closed = closed,
+            Closed = Closed,
             LastLoss = Deletes.LastLoss,
             Liveness = _cluster.Liveness,
             Time = _node.Time,
@@ -284,7 +286,7 @@ internal sealed class ReplicaRuntime : IAsyncDisposable
         _cluster.Messenger.Register(new RaftHandler(members, counters, _node.CreateLogger<RaftHandler>()), Verb.Raft);
         var leaders = new LeaderHandler(members, _tables, _node.Time, counters, Outliers, _node.CreateLogger<LeaderHandler>());
         _cluster.Messenger.Register(leaders, Verb.LeaderWriteOnce, Verb.LeaderBarrier, Verb.LeaderCompareAndSetOnce, Verb.GroupProgress);
-        var restores = new RestoreHandler(members, groupTables, closed, _node.Engine, counters, _node.CreateLogger<RestoreHandler>())
+        var restores = new RestoreHandler(members, groupTables, Closed, _node.Engine, counters, _node.CreateLogger<RestoreHandler>())
         {
             Steps = _node.Options.Steps,
         };

@@ -13,8 +13,9 @@ namespace Coterie.Simulator.Backups;
 /// not change, so backups share files as they do with RocksDB.
 /// </summary>
 /// <param name="delay">How long the next checkpoint takes to begin.</param>
-internal sealed class SimulatedBackupDisk(IStorageEngine engine, TimeProvider time, SeededRandom random, Func<TimeSpan> delay)
-    : IBackupDisk
+/// <param name="duration">How long a checkpoint takes after it has captured the rows.</param>
+internal sealed class SimulatedBackupDisk(
+    IStorageEngine engine, TimeProvider time, SeededRandom random, Func<TimeSpan> delay, TimeSpan duration) : IBackupDisk
 {
     private const string Checkpoint = "checkpoint";
 
@@ -40,6 +41,7 @@ internal sealed class SimulatedBackupDisk(IStorageEngine engine, TimeProvider ti
         _tableFiles = [.. rows.GroupBy(static row => DataKey.TableOf(row.Key)).Select(table => TableFileOf([.. table]))];
         _tableFiles.ForEach(file => _files[Path.Combine(Checkpoint, file.Rows.Name)] = file.Content);
         _files[Path.Combine(Checkpoint, "CURRENT")] = [1];
+        await Task.Delay(duration, time);
         return Checkpoint;
     }
 

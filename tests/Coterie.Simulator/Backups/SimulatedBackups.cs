@@ -15,6 +15,9 @@ public sealed record SimulatedBackups(SimulatedBucket Bucket)
     /// <summary>A fixed delay before each checkpoint, by the node's number. It is added to the random delay.</summary>
     public Func<int, TimeSpan> CheckpointDelayMin { get; init; } = static _ => TimeSpan.Zero;
 
+    /// <summary>How long a checkpoint takes after it has captured the rows, by the node's number.</summary>
+    public Func<int, TimeSpan> CheckpointDuration { get; init; } = static _ => TimeSpan.FromSeconds(0.5);
+
     /// <summary>Called with each request to a node for a step of a backup or a restore.</summary>
     public Action<NodeQuestion>? Asked { get; init; }
 

@@ -494,7 +494,7 @@ public sealed class SimulatedNode
 
     private BackupStorage StorageOf(SimulatedBackups backups, SimulatedProcess process, IStorageEngine engine) => new(
         address => backups.Store(backups.Bucket.Open(address, process, _random)),
-        new SimulatedBackupDisk(engine, process.Time, _random, () => DrawCheckpointDelay(backups)));
+        new SimulatedBackupDisk(engine, process.Time, _random, () => DrawCheckpointDelay(backups), backups.CheckpointDuration(Number)));
 
     private TimeSpan DrawCheckpointDelay(SimulatedBackups backups) =>
         backups.CheckpointDelayMin(Number) + _random.Between(TimeSpan.Zero, backups.CheckpointDelayMax(Number));

@@ -25,8 +25,9 @@ internal static class BackupMistakes
 
         public bool HoldsSweeps { get; init; } = true;
 
-        public async Task<List<LackingRange>> FindLackingAsync(bool isOfDatacenter, CancellationToken cancellationToken) =>
-            Waits ? await own.FindLackingAsync(isOfDatacenter, cancellationToken) : [];
+        public async Task<(string Checkpoint, List<LackingRange> Lacks)> CopyAsync(
+            Func<Task<string>> makeCheckpoint, bool isOfDatacenter, CancellationToken cancellationToken) =>
+            Waits ? await own.CopyAsync(makeCheckpoint, isOfDatacenter, cancellationToken) : (await makeCheckpoint(), []);
 
         public void HoldSweeps(TimeSpan maxWait) => own.HoldSweeps(HoldsSweeps ? maxWait : TimeSpan.Zero);
 

@@ -10,7 +10,15 @@ namespace Coterie.Replica.RaftGroups;
 public sealed class ClosedGroups(GroupTables tables)
 {
     private readonly TrackedLock _gate = new();
+
+    /// <summary>The value of <see cref="Openings"/> just after each group was last opened.</summary>
+    private readonly Dictionary<GroupId, long> _openedAt = [];
+
     private volatile ImmutableHashSet<GroupId> _closed = [];
+    private long _openings;
+
+    /// <summary>How often a closed group has been opened. It marks a moment for <see cref="WasClosedSince"/>.</summary>
+    public long Openings => Volatile.Read(ref _openings);
 
     public bool Contains(GroupId group) => _closed.Contains(group);
 
@@ -27,10 +35,24 @@ public sealed class ClosedGroups(GroupTables tables)
         return !closed.IsEmpty && tables.GroupsOf(table, after, end).Any(closed.Contains);
     }
 
+    /// <summary>Whether the group has been closed at any time since <see cref="Openings"/> had this value.</summary>
+    public bool WasClosedSince(GroupId group, long openings)
+    {
+        using (_gate.Enter())
+        {
+            return _closed.Contains(group) || _openedAt.GetValueOrDefault(group) > openings;
+        }
+    }
+
     public void Set(GroupId group, bool isClosed)
     {
         using (_gate.Enter())
         {
+            if (!isClosed && _closed.Contains(group))
+            {
+                _openedAt[group] = Interlocked.Increment(ref _openings);
+            }
+
             _closed = isClosed ? _closed.Add(group) : _closed.Remove(group);
         }
     }
