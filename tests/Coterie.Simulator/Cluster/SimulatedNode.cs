@@ -40,6 +40,7 @@ public sealed class SimulatedNode
     // The id that the host keeps next to a store that is held.
     private NodeId? _formerMember;
     private bool _hasForeignDisk;
+    private bool _joins;
     private bool _hasHadOtherDisk;
     private (ClusterMetadata? Metadata, bool IsAtRest) _rest;
     private ClusterMetadata _lastMetadata = ClusterMetadata.Empty;
@@ -108,6 +109,9 @@ public sealed class SimulatedNode
 
     /// <summary>The rack that the next process is configured with.</summary>
     public string Rack { get; set; }
+
+    /// <summary>Whether the configuration has <c>InitialNodes</c>. False stands for the same list under the key <c>Join</c>.</summary>
+    public bool MayFormCluster { get => !_joins && Number <= _options.Nodes; set => _joins = !value; }
 
     /// <summary>The peer address of the dead node that this one replaces when it joins, or null if it replaces none.</summary>
     public IPEndPoint? Replaces { get; set; }
@@ -514,7 +518,7 @@ public sealed class SimulatedNode
             ? [.. Enumerable.Range(1, _options.Nodes).Select(NameOf)]
             : [.. _initialNodes ?? Enumerable.Range(1, _options.Nodes).Select(PeerOf)],
         AcceptsOldDisk = AcceptsOldDisk,
-        Joins = Number > _options.Nodes,
+        Joins = !MayFormCluster,
         Replaces = Replaces?.ToString() ?? "",
         Beside = Beside?.Peer.ToString() ?? "",
     };

@@ -44,8 +44,12 @@ internal sealed class LostMajority(SimulatedCluster cluster, FaultPlan faults)
 
         var gone = AreMostVoters(lost) && lost.TrueForAll(MayBeGone) && _random.Chance(0.5) ? lost : [];
         ImmutableSortedSet<NodeId> named = [.. gone.Select(static node => node.Node!.Id)];
+
+        // As docs/configuration/joining.md demands of a cluster that has grown: emptied founders would otherwise form a second one.
+        var keepsFounder = cluster.Nodes.Except(lost).Any(static node => node.MayFormCluster);
         foreach (var node in lost)
         {
+            node.MayFormCluster &= keepsFounder;
             node.LoseStore();
             cluster.DisksLost++;
             faults.Note($"{(gone.Count > 0 ? "destroyed" : "emptied")} {node.Machine.Name}, and with it a majority");
