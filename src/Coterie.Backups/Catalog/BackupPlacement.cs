@@ -1,3 +1,4 @@
+using Coterie.Host.Backups;
 using Coterie.Model.Metadata;
 using Coterie.Model.Metadata.Ring;
 using Coterie.Model.Schema;
@@ -20,6 +21,55 @@ internal sealed class BackupPlacement(ClusterMetadata metadata, string? datacent
     public bool Has(NodeId node, string keyspace, Token token) => Of(keyspace) is { Length: > 0 } ranges && At(ranges, token).Present.Any(replica => replica.Id == node);
 
     /// <summary>
+    /// Whether the node is a replica of the token, and has been without a break since an earlier moment. For a keyspace that was created
+    /// since, only the present counts.
+    /// </summary>
+    public bool HasSince(BackupPlacement earlier, NodeId node, string keyspace, Token token)
+    {
+        var has = Has(node, keyspace, token);
+        if (!has || earlier.Of(keyspace).Length == 0)
+        {
+            return has;
+        }
+
+        var (then, now) = (At(earlier.Of(keyspace), token), At(Of(keyspace), token));
+        return earlier.Has(node, keyspace, token) && (then.Group, now.Group) switch
+        {
+            // A node that returns to a Raft group gets another member id. A split-off group is founded by the members of its parent.
+            ({ } first, { } last) when first.Id == last.Id => first.Roster.MemberIdOf(node) == last.Roster.MemberIdOf(node),
+            (_, { Roster: var roster }) => roster.IsFounder(roster.MemberIdOf(node)),
+            _ => now.Tenure.Joined.GetValueOrDefault(node).Epoch <= earlier.Epoch,
+        };
+    }
+
+    /// <summary>
+    /// Returns the node's ranges whose rows may not have been in its store all the time between two moments. These are the ranges that it
+    /// has gained, and those that were split off: a member that lags behind a split skips their entries in the parent group's log.
+    /// </summary>
+    public static IEnumerable<LackingRange> ChangedFor(NodeId node, ClusterMetadata before, ClusterMetadata after)
+    {
+        if (before.Ring.Epoch == after.Ring.Epoch && ReferenceEquals(before.Ring.Leaders, after.Ring.Leaders))
+        {
+            yield break;
+        }
+
+        foreach (var keyspace in before.Keyspaces.Values.Where(static one => !one.Tables.IsEmpty).Select(static one => one.Name))
+        {
+            var (then, now, start) = (new BackupPlacement(before), new BackupPlacement(after), Token.Minimum);
+            foreach (var end in During([then, now], keyspace).Select(static range => range.End))
+            {
+                if (now.Has(node, keyspace, end)
+                    && (!now.HasSince(then, node, keyspace, end) || now.GroupAt(keyspace, end) != then.GroupAt(keyspace, end)))
+                {
+                    yield return new LackingRange(keyspace, null, start.Value, end.Value);
+                }
+
+                start = end;
+            }
+        }
+    }
+
+    /// <summary>
     /// Returns a keyspace's ranges during a backup, split at every boundary that existed at any moment. A replica of a range's last token
     /// is therefore a replica of the whole range.
     /// </summary>
@@ -39,6 +89,8 @@ internal sealed class BackupPlacement(ClusterMetadata metadata, string? datacent
         datacenter is null || metadata.Keyspaces.GetValueOrDefault(keyspace)?.Replication is SimpleStrategy
             ? replicas
             : [.. replicas.Where(replica => replica.Datacenter == datacenter)];
+
+    private GroupId? GroupAt(string keyspace, Token token) => At(Of(keyspace), token).Group?.Id;
 
     private PlacedRange[] Of(string keyspace)
     {

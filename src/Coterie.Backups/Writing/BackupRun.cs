@@ -6,6 +6,7 @@ using Coterie.Backups.Catalog;
 using Coterie.Backups.Context;
 using Coterie.Host.Backups;
 using Coterie.Model.Metadata;
+using Coterie.Model.Metadata.Drops;
 using Coterie.Model.Schema;
 
 namespace Coterie.Backups.Writing;
@@ -84,6 +85,7 @@ internal sealed class BackupRun(BackupStep step, IBackupCluster cluster, BackupT
             return false;
         }
 
+        await cluster.CatchUpAsync();
         var before = cluster.Metadata;
         IReadOnlyList<RangeGap> gaps;
         try
@@ -122,6 +124,7 @@ internal sealed class BackupRun(BackupStep step, IBackupCluster cluster, BackupT
         var checksums = await ConfirmPartsAsync();
         await cluster.CatchUpAsync();
         CheckNothingWasReplaced(before);
+        CheckNothingWasUndropped(before);
 
         var (gaps, written) = (GapsSince(before), Written());
         var missing = gaps.Count == 0 ? JudgeSince(before, BackupCoverage.MissingDatacentersOf) : [];
@@ -165,6 +168,16 @@ internal sealed class BackupRun(BackupStep step, IBackupCluster cluster, BackupT
         if (replaced is not null)
         {
             throw new BackupException($"a restore replaced {replaced.Keyspace}.{replaced.Name} while the backup was taken");
+        }
+    }
+
+    /// <summary>Fails the backup if a dropped table was brought back meanwhile, because no part has checked that it has its rows.</summary>
+    private void CheckNothingWasUndropped(ClusterMetadata before)
+    {
+        var dropped = DroppedThing.AllOf(before).SelectMany(static one => one.Tables).Select(static table => table.StorageId).ToHashSet();
+        if (RestoreMark.TablesOf(cluster.Metadata).FirstOrDefault(table => dropped.Contains(table.StorageId)) is { } back)
+        {
+            throw new BackupException($"{back.Keyspace}.{back.Name} was brought back while the backup was taken");
         }
     }
 
@@ -296,15 +309,15 @@ internal sealed class BackupRun(BackupStep step, IBackupCluster cluster, BackupT
     private T JudgeSince<T>(ClusterMetadata before, CoverageRule<T> rule)
     {
         var after = cluster.Metadata;
-        var kept = new BackupPlacement(after, step.Datacenter);
+        var (first, last) = (new BackupPlacement(before, step.Datacenter), new BackupPlacement(after, step.Datacenter));
         var tables = after.Keyspaces.Values.Where(one => !one.IsStartCheck && BackupPlacement.HasCopies(one, step.Datacenter))
             .SelectMany(static one => one.Tables.Values);
-        return rule([new BackupPlacement(before, step.Datacenter), kept], after, tables, IsThere);
+        return rule([first, last], after, tables, IsThere);
 
         bool IsThere(NodeId node, TableSchema table, Token end) =>
             _parts.GetValueOrDefault(node).Part is { Done: true, Problem: null } part
             && !part.Lacks.Any(lacking => lacking.Has(table.Keyspace, table.Name, end))
-            && kept.Has(node, table.Keyspace, end);
+            && last.HasSince(first, node, table.Keyspace, end);
     }
 
     private IEnumerable<NodeInfo> MembersIn(ClusterMetadata metadata) =>

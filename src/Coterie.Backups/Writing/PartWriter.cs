@@ -30,13 +30,20 @@ internal sealed class PartWriter(BackupContext node, PartUpload upload, bool isO
             await node.Cluster.CatchUpAsync();
 
             // A range is listed as lacking if it was so at any time before the checkpoint ended.
-            using var placements = new PlacementWatch(node.Cluster.Metadata);
+            var before = node.Metadata;
             var (checkpoint, lacks) = await node.Replica.CopyAsync(Disk.MakeCheckpointAsync, isOfDatacenter, cancellationToken);
             try
             {
+                // Resume the sweeps before the object store is first used, so that a slow one never delays them.
+                if (!node.Replica.ReleaseSweeps())
+                {
+                    throw new BackupException("it took too long to flush memory to disk: "
+                        + "in the meantime the node may have swept tombstones for data that other nodes still have");
+                }
+
                 var metadata = node.Metadata;
-                lacks.AddRange(placements.GainedBy(node.Self, metadata));
-                await UploadAsync(checkpoint, placements.First, metadata, lacks, cancellationToken);
+                lacks.AddRange(BackupPlacement.ChangedFor(node.Self, before, metadata));
+                await UploadAsync(checkpoint, before, metadata, lacks, cancellationToken);
             }
             finally
             {
@@ -60,13 +67,6 @@ internal sealed class PartWriter(BackupContext node, PartUpload upload, bool isO
         {
             StampCeilings = StampCeilingsOf(metadata),
         };
-
-        // Resume the sweeps before the object store is first used, so that a slow one never delays them.
-        if (!node.Replica.ReleaseSweeps())
-        {
-            throw new BackupException("it took too long to flush memory to disk: "
-                + "in the meantime the node may have swept tombstones for data that other nodes still have");
-        }
 
         var files = await Disk.ListFilesAsync(checkpoint, cancellationToken);
         await CheckpointSpace.WatchAsync(

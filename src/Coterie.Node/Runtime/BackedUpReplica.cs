@@ -32,13 +32,15 @@ internal sealed class BackedUpReplica(NodeContext node, ClusterContext cluster, 
         Func<Task<string>> makeCheckpoint, bool isOfDatacenter, CancellationToken cancellationToken)
     {
         var (metadata, openings) = (cluster.Metadata.Current, replica.Closed.Openings);
-        var (undecided, behind) = (UndecidedAsync(metadata, isOfDatacenter, cancellationToken), BehindAsync(metadata, isOfDatacenter));
+        var ranges = RaftRanges(metadata);
+        var undecided = UndecidedAsync(metadata, isOfDatacenter, cancellationToken);
+        var behind = BehindAsync(metadata, ranges, isOfDatacenter);
         List<LackingRange> lacks = [.. Incomplete(metadata), .. await undecided, .. await behind];
         var checkpoint = await makeCheckpoint();
 
-        // A Raft member removes its rows to fetch them again, which can begin at any moment. A split may have renamed the group meanwhile.
+        // A Raft member removes its rows to fetch them again, which can begin at any moment.
         var closed =
-            from one in RaftRanges(metadata).Concat(RaftRanges(cluster.Metadata.Current))
+            from one in ranges
             where replica.Closed.WasClosedSince(one.Range.Replicas.Group, openings)
             select new LackingRange(one.Keyspace, null, one.Range.Start.Value, one.Range.End.Value);
         return (checkpoint, [.. closed.Concat(lacks).Distinct()]);
@@ -54,14 +56,13 @@ internal sealed class BackedUpReplica(NodeContext node, ClusterContext cluster, 
            select (keyspace.Name, range),
     ];
 
-    /// <summary>Returns the ranges whose data this node has lost and not yet recovered.</summary>
+    /// <summary>Returns the ranges whose rows this node has lost or newly gained, and not yet received.</summary>
     private IEnumerable<LackingRange> Incomplete(ClusterMetadata metadata) =>
         from keyspace in metadata.Keyspaces.Values
         where !keyspace.IsLeaderBased
         from table in keyspace.Tables.Values
-        from kept in replica.Deletes.Index.StatesOf(table.StorageId)
-        where kept.State.Deletes.IsIncomplete
-        from span in kept.Group.Ranges
+        from lacking in replica.Deletes.Index.IncompleteGroupsOf(table.StorageId)
+        from span in lacking.Ranges
         select new LackingRange(keyspace.Name, table.Name, span.Start.Value, span.End.Value);
 
     /// <summary>
@@ -92,9 +93,9 @@ internal sealed class BackedUpReplica(NodeContext node, ClusterContext cluster, 
     /// Waits until this node has applied all committed Raft entries, and returns the ranges in which it cannot catch up. The wait is needed
     /// because a write is acknowledged before it is applied to the tables.
     /// </summary>
-    private async Task<IEnumerable<LackingRange>> BehindAsync(ClusterMetadata metadata, bool isOfDatacenter)
+    private async Task<IEnumerable<LackingRange>> BehindAsync(
+        ClusterMetadata metadata, List<(string Keyspace, TokenRange Range)> ranges, bool isOfDatacenter)
     {
-        var ranges = RaftRanges(metadata);
         var groups = ranges.Select(static one => one.Range.Replicas).DistinctBy(static members => members.Group).ToList();
 
         // In a backup of one data centre, do not wait for a group whose majority is unreachable in other data centres. Back up the entries

@@ -133,6 +133,10 @@ public sealed class HorizonIndex
     public IReadOnlyList<(ReplicaGroup Group, GroupState State)> StatesOf(StorageId table) =>
         [.. (Of(table)?.Entries ?? []).Where(entry => entry.IsMember && entry.IsOpen).Select(entry => (entry.Group, entry.State))];
 
+    /// <summary>The table's replica groups in which this node is missing writes, including those that it has not opened yet.</summary>
+    public IEnumerable<ReplicaGroup> IncompleteGroupsOf(StorageId table) =>
+        (Of(table)?.Entries ?? []).Where(entry => entry.IsMember && entry.State.Deletes.IsIncomplete).Select(entry => entry.Group);
+
     /// <summary>Whether, as far as this node knows, it could lose its store and recover everything from the other replicas.</summary>
     public bool OthersHaveAll => Members().TrueForAll(entry => entry.State.OthersHaveAll(_self));
 

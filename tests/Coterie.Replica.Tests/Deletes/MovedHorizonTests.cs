@@ -76,6 +76,7 @@ public sealed class MovedHorizonTests
         Assert.Equal((false, (3, 3)), (Index.Keeps(Table, Own), Index.Receiving()));
         Assert.Empty(Index.StatesOf(Table));
         Assert.Empty(Index.Timed());
+        Assert.Equal(3, Index.IncompleteGroupsOf(Table).Count());
 
         await OpenAsync();
         Assert.Equal((ReplyStatus.Failed, (3, 3), 3), (Index.AnswersReads(Table, Own), Index.Receiving(), Index.Timed().Count));

@@ -1,7 +1,10 @@
 using Coterie.Backups.Catalog;
 using Coterie.Host.Backups;
+using Coterie.Model.Metadata.Drops;
+using Coterie.Model.Metadata.Ring;
 using Coterie.Simulator.Backups;
 using Coterie.Simulator.Cluster;
+using Coterie.Simulator.Runs;
 using Coterie.Simulator.Tests.Runs;
 using Coterie.Simulator.Workloads;
 using static Coterie.Simulator.Tests.Backups.BackupScripts;
@@ -9,8 +12,8 @@ using static Coterie.Simulator.Tests.Backups.BackupScripts;
 namespace Coterie.Simulator.Tests.Backups;
 
 /// <summary>
-/// A restore reads a leader-based range from one part: the last that claims to have it. Here that is the part of the third node, whose
-/// rows change after it has found that it lacks nothing.
+/// A node's part counts only for the rows that are in its checkpoint, although ranges move and members fetch their rows meanwhile. A
+/// restore reads a leader-based range from one part, the last that claims to have it.
 /// </summary>
 public sealed class ChangingMemberTests
 {
@@ -55,34 +58,95 @@ public sealed class ChangingMemberTests
     [Fact]
     public void A_node_that_becomes_a_member_after_its_checkpoint_is_not_restored_from()
     {
-        var backups = new SimulatedBackups(new SimulatedBucket())
-        {
-            CheckpointDelayMax = static _ => TimeSpan.Zero,
-            CheckpointDuration = static number => number == 3 ? Late : TimeSpan.Zero,
-        };
+        var backups = WithSlowCheckpoints(static number => number == 3 ? Late : TimeSpan.Zero);
         Run(new() { Backups = backups }, static (script, _) => MustRestoreAllRows(
             script, new Replication(2), () => script.Must($"ALTER KEYSPACE g WITH replication = {Replication.Three}")));
     }
 
+    /// <summary>A member that lags behind a split skips entries in the old log, and still seems to have caught up.</summary>
+    [Fact]
+    public void A_range_that_is_split_off_while_a_part_is_made_does_not_count() =>
+        Run(new() { Backups = WithSlowCheckpoints(static _ => Late) }, static (script, _) =>
+        {
+            CreateTable(script, Replication.Three);
+            script.Cluster.Join();
+            script.Cluster.AwaitServing(Script.Limit);
+            script.Wait(30);
+            var group = script.Cluster.Nodes[0].Node!.Groups[0].Group;
+            var split = new DivideGroup(group.Id, [new(group.Ranges[0].End.Value - 1)]);
+
+            Assert.False(BackUp(script, () => Assert.True(SimulatedCluster.TryChange(script.Cluster.Nodes[0], split))).Complete);
+        });
+
+    [Theory]
+    [InlineData("s")]
+    [InlineData("g")]
+    public void A_replica_that_gave_up_a_range_and_got_it_back_does_not_count(string keyspace) =>
+        Run(new() { Configure = Hurried.Members }, (script, _) =>
+        {
+            CreateTable(script, Replication.Three);
+            var (first, fewer, last) = (AskForCopies(3), AskForCopies(2), AskForCopies(3));
+            var replicas =
+                from range in BackupPlacement.During([first, fewer, last], keyspace)
+                from node in range.First
+                select (Stayed: fewer.Has(node.Id, keyspace, range.End), Counts: last.HasSince(first, node.Id, keyspace, range.End));
+
+            Assert.Equal([(false, false), (true, true)], replicas.Distinct().Order());
+
+            BackupPlacement AskForCopies(int copies)
+            {
+                script.Must($"ALTER KEYSPACE {keyspace} WITH replication = {new Replication(copies)}");
+                script.Await(() => script.Cluster.Newest is var metadata && PlacedRange.AllOf(metadata, metadata.Keyspaces[keyspace])
+                    .All(range => range.ToCome is null && range.Present.Count == copies));
+                return new BackupPlacement(script.Cluster.Newest);
+            }
+        });
+
+    [Fact]
+    public void A_backup_during_which_a_table_is_brought_back_fails() => Run(new(), static (script, _) =>
+    {
+        script.Must("DROP KEYSPACE s");
+        var first = script.Cluster.Nodes[0];
+        var undrop = new UndropKeyspace(Assert.Single(DroppedThing.AllOf(script.Cluster.Newest)).Name.Keyspace, "s");
+        script.Cluster.Simulation.Network.After(TimeSpan.FromSeconds(0.3), () => SimulatedCluster.TryChange(first, undrop));
+
+        Assert.Null(first.BackUp("one"));
+        script.MustBackUp("two");
+    });
+
+    private static SimulatedBackups WithSlowCheckpoints(Func<int, TimeSpan> duration) =>
+        new(new SimulatedBucket()) { CheckpointDelayMax = static _ => TimeSpan.Zero, CheckpointDuration = duration };
+
     private static void MustRestoreAllRows(Script script, Replication replication, Action duringBackup)
+    {
+        CreateTable(script, replication);
+        var manifest = BackUp(script, duringBackup);
+
+        Assert.Equal((true, 3), (manifest.Complete, manifest.Parts.Count));
+        script.Wait(10);
+        script.MustRestore("one");
+        Assert.Equal(Rows, script.Longs("SELECT k FROM g.t").Count);
+    }
+
+    private static void CreateTable(Script script, Replication replication)
     {
         script.Must(
             $"CREATE KEYSPACE g WITH replication = {replication} AND consistency = 'global'",
             "CREATE TABLE g.t (k bigint PRIMARY KEY)");
         WriteRows(script);
         script.Wait(5);
+    }
+
+    /// <summary>Makes the backup "one", and takes the steps a second after it has begun.</summary>
+    private static BackupManifest BackUp(Script script, Action duringBackup)
+    {
         var first = script.Cluster.Nodes[0];
         var run = first.Node!.Backups!.Service.NewRun(new BackupRequest(SimulatedBucket.Address, "one", null), BackupKind.Manual);
         first.Machine.Process!.Post(() => run.RunAsync(CancellationToken.None));
         script.Wait(1);
-
         duringBackup();
-
         script.Await(() => run.Manifest is not null);
-        Assert.Equal((true, 3), (run.Manifest!.Complete, run.Manifest.Parts.Count));
-        script.Wait(10);
-        script.MustRestore("one");
-        Assert.Equal(Rows, script.Longs("SELECT k FROM g.t").Count);
+        return run.Manifest!;
     }
 
     private static void WriteRows(Script script) =>
