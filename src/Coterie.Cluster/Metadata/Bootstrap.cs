@@ -96,6 +96,14 @@ public sealed class Bootstrap(
             answers.RemoveAll(answer => Warn(BootstrapChecks.Problems(resolved, [answer])));
         }
 
+        // A member that lags may have missed this node's new address. So a denial is final only if no other member can contradict it.
+        var hasPlace = answers.Exists(static answer => answer.Hello.HasPlaceForReceiver);
+        if (hasPlace || answers.Count < targets.Length)
+        {
+            answers.RemoveAll(answer => BootstrapChecks.Denial(resolved, answer.Address, answer.Hello) is { } denial
+                && (hasPlace || Warn([denial])));
+        }
+
         ThrowIfAny(BootstrapChecks.Problems(resolved, answers));
         if (BootstrapChecks.LostIdentity(answers) is { } lost)
         {

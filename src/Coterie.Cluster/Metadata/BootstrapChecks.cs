@@ -13,13 +13,9 @@ internal static class BootstrapChecks
         var problems = new List<string>();
         foreach (var (address, hello) in answers)
         {
-            // Without names in the cluster, this node could be a member that lost both its store and its address.
-            var mayJoin = settings.Joins || !settings.FurtherNodes.IsEmpty || (settings.Self.Name, hello.Node.Name) is (not null, not null);
-            if (!mayJoin && hello.ClusterId != Model.Ids.ClusterId.None && !hello.KnowsReceiver && hello.MemberThere is null)
+            if (Denial(settings, address, hello) is { } denial)
             {
-                problems.Add(
-                    $"{address} belongs to the cluster '{hello.ClusterName}' ({hello.ClusterId}), which was formed without this node "
-                    + $"({settings.Self.Id}): start it with --join {address} to join that cluster.");
+                problems.Add(denial);
                 continue;
             }
 
@@ -48,6 +44,17 @@ internal static class BootstrapChecks
         }
 
         return problems;
+    }
+
+    /// <summary>Describes a reply from a cluster that has no such member as this node, if this node may not join; otherwise null.</summary>
+    public static string? Denial(BootstrapSettings settings, IPEndPoint address, HelloMessage hello)
+    {
+        // Without names in the cluster, this node could be a member that lost both its store and its address.
+        var mayJoin = settings.Joins || !settings.FurtherNodes.IsEmpty || (settings.Self.Name, hello.Node.Name) is (not null, not null);
+        return mayJoin || hello.ClusterId == Model.Ids.ClusterId.None || hello.HasPlaceForReceiver
+            ? null
+            : $"{address} belongs to the cluster '{hello.ClusterName}' ({hello.ClusterId}), which was formed without this node "
+                + $"({settings.Self.Id}): start it with --join {address} to join that cluster.";
     }
 
     /// <summary>The member that an empty node would be. A named node never becomes a member with another name.</summary>

@@ -17,6 +17,9 @@ internal sealed record HelloMessage(
     private const byte Version = 3;
     private const int NameBytesMax = 65_536;
 
+    /// <summary>In a reply: whether the sender's cluster has a member with the receiver's id, name or address.</summary>
+    public bool HasPlaceForReceiver => KnowsReceiver || MemberThere is not null;
+
     public void Write(IBufferWriter<byte> destination)
     {
         destination.WriteByte(Version);

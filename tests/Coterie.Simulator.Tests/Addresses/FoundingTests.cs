@@ -67,6 +67,33 @@ public sealed class FoundingTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    public void An_emptied_node_is_not_turned_away_by_a_member_that_has_missed_its_new_address(bool answersAlone) =>
+        Script.Run(new(), script =>
+        {
+            var (network, nodes) = (script.Cluster.Simulation.Network, script.Cluster.Nodes);
+            var (lagging, current, moved, id) = (nodes[0], nodes[1], nodes[2], nodes[2].Node!.Id);
+            var address = new IPAddress([10, 0, 0, 99]);
+            lagging.SyncLatencyMax = TimeSpan.FromDays(10);
+            moved.Kill();
+            moved.MoveTo(address, [lagging.Machine.Address, current.Machine.Address, address]);
+            moved.Start();
+            script.Await(() => moved.IsServing);
+
+            moved.LoseStore();
+            if (answersAlone)
+            {
+                network.CutBothWays(address, current.Machine.Address);
+            }
+
+            moved.Start();
+            script.Wait(10);
+            network.HealAll();
+            script.Await(() => moved.Node?.Id == id);
+        });
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
     public void Emptied_founders_form_a_second_cluster_only_if_they_ask_no_further_node(bool isPlanted)
     {
         // The configuration lists more nodes as the cluster grows. A founder gets the longer list when it restarts at a new address.
