@@ -31,7 +31,7 @@ public sealed record CollectionRun : WorkloadRun
         if (report.Wrong is null)
         {
             // Data shadowed by a later deletion may differ for ever without being visible, so compare replies instead of stored bytes.
-            var differences = DifferencesIn(cluster, () => workload.ReadBack(HealLimit));
+            var differences = DifferencesIn(cluster, CollectionWorkload.Table, () => workload.ReadBack(HealLimit));
             report.Wrong = workload.Check() ?? differences;
         }
     }

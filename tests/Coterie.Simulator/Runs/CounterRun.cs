@@ -75,7 +75,7 @@ public sealed record CounterRun : WorkloadRun
         report.Wrong = workload.Check();
         if (report.Wrong is null)
         {
-            var differences = DifferencesIn(cluster, () => workload.ReadBack(HealLimit));
+            var differences = DifferencesIn(cluster, CounterWorkload.Table, () => workload.ReadBack(HealLimit));
             report.Wrong = workload.Check() ?? differences;
         }
     }

@@ -33,7 +33,7 @@ public sealed record RowRun : WorkloadRun
         if (report.Wrong is null && Workload.ReadRepair == "BLOCKING")
         {
             // Data shadowed by a later deletion may differ for ever without being visible, so compare replies instead of stored bytes.
-            var differences = DifferencesIn(cluster, () => workload.ReadBack(HealLimit));
+            var differences = DifferencesIn(cluster, RowWorkload.Table, () => workload.ReadBack(HealLimit));
             report.Wrong = workload.Check() ?? differences;
         }
     }

@@ -1,4 +1,5 @@
 using System.Net;
+using Coterie.Model.Time;
 using Coterie.Simulator.Cluster;
 using Coterie.Simulator.Faults;
 
@@ -10,6 +11,8 @@ namespace Coterie.Simulator.Runs;
 /// </summary>
 public abstract record WorkloadRun : ClusterRun
 {
+    private static readonly TimeSpan HorizonPause = TimeSpan.FromSeconds(7);
+
     /// <summary>Whether equal replicas reply with equal bytes. With a small limit on scanned entries, their pages may end apart.</summary>
     public bool ExpectsEqualReplies { get; init; } = true;
 
@@ -28,17 +31,42 @@ public abstract record WorkloadRun : ClusterRun
     }
 
     /// <summary>Repeats reads at ALL, which have repaired the replicas. Returns a violation if they still find differences.</summary>
-    protected string? DifferencesIn(SimulatedCluster cluster, Action reads)
+    /// <remarks>
+    /// A reply omits the tombstones below its replica's horizon. So equal replicas reply differently while a new horizon spreads, and the
+    /// reads are then repeated later.
+    /// </remarks>
+    /// <param name="table">The table that is read, with its keyspace.</param>
+    protected string? DifferencesIn(SimulatedCluster cluster, string table, Action reads)
     {
-        var before = cluster.DigestMismatches;
-        reads();
-        return ExpectsEqualReplies && cluster.DigestMismatches - before is > 0 and var differences
-            ? $"replicas differ after a read at ALL: {differences} reads met a difference"
-            : null;
+        for (var end = cluster.Simulation.Now + HealLimit; ; cluster.Simulation.RunFor(HorizonPause))
+        {
+            var (before, horizons) = (cluster.DigestMismatches, HorizonsOf(cluster, table));
+            reads();
+            var differences = cluster.DigestMismatches - before;
+            if (!ExpectsEqualReplies || differences <= 0)
+            {
+                return null;
+            }
+
+            horizons.UnionWith(HorizonsOf(cluster, table));
+            if (horizons.CountBy(static one => one.Group).All(static group => group.Value == 1) || cluster.Simulation.Now > end)
+            {
+                return $"replicas differ after a read at ALL: {differences} reads met a difference";
+            }
+        }
     }
 
     /// <summary>The addresses that the clients use if the workload runs alone.</summary>
     protected virtual IReadOnlyList<IPEndPoint> NodesOfClients(SimulatedCluster cluster) => cluster.CqlAddresses;
+
+    /// <summary>The horizons that the replicas of each of the table's groups have.</summary>
+    private static HashSet<(UInt128 Group, CreationTime Horizon)> HorizonsOf(SimulatedCluster cluster, string table) =>
+    [
+        .. from node in cluster.Nodes
+           let names = table.Split('.')
+           from one in node.Node?.Deletes?.Index.StatesOf(cluster.Newest.Table(names[0], names[1])!.StorageId) ?? []
+           select (one.Group.Name, one.State.Deletes.Horizon),
+    ];
 }
 
 /// <param name="Stop">Waits until the clients have finished their current requests.</param>

@@ -11,7 +11,7 @@ namespace Coterie.Simulator.Workloads;
 /// </summary>
 public sealed class CollectionWorkload
 {
-    private const string Table = "sim.collections";
+    public const string Table = "sim.collections";
 
     /// <summary>The offset that separates the keys of sets from those of maps in the history.</summary>
     private const int SetsFrom = 1_000;

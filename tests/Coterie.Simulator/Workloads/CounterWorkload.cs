@@ -9,7 +9,7 @@ namespace Coterie.Simulator.Workloads;
 /// <summary>Clients increment counters, singly and in batches, and read them, at QUORUM. Only increments with ids are retried.</summary>
 public sealed class CounterWorkload
 {
-    private const string Table = "sim.counters";
+    public const string Table = "sim.counters";
     private const int AmountMax = 9;
 
     private readonly Simulation _simulation;

@@ -12,7 +12,7 @@ namespace Coterie.Simulator.Workloads;
 /// </summary>
 public sealed class RowWorkload
 {
-    private const string Table = "sim.rows";
+    public const string Table = "sim.rows";
     private const string CreateIndex = $"CREATE INDEX IF NOT EXISTS by_group ON {Table} (g)";
     private const int ClientsMax = 16;
 
