@@ -15,6 +15,9 @@ public sealed class FaultPlan
     /// <summary>Longer than peers keep connections to a node that lost power. Meanwhile they cannot prove its store old.</summary>
     private static readonly TimeSpan DeadConnectionsEnd = TimeSpan.FromSeconds(20);
 
+    /// <summary>Longer than a node needs to make the verdict on its old store durable.</summary>
+    private static readonly TimeSpan VerdictStored = TimeSpan.FromSeconds(1);
+
     private static readonly SicknessKind[] Sicknesses =
         [SicknessKind.SlowSyncs, SicknessKind.HungSyncs, SicknessKind.SlowReads, SicknessKind.SlowProcessor, SicknessKind.PacketLoss];
 
@@ -424,6 +427,7 @@ public sealed class FaultPlan
             node.Start();
             _cluster.Simulation.RunFor(OldDiskNoticed);
             _cluster.Simulation.RunUntil(() => node.Node?.StoreHold?.Kind != StoreHoldKind.Disputed, DeadConnectionsEnd);
+            _cluster.Simulation.RunFor(VerdictStored);
         }
     }
 
