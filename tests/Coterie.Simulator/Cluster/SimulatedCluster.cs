@@ -368,6 +368,25 @@ public sealed class SimulatedCluster
     public bool AwaitHandedOff(TimeSpan limit) => Simulation.RunUntil(
         () => _nodes.TrueForAll(static node => node.Node is { HintsStoring: 0, BatchesHeld: 0, HintsWaiting.Count: 0 }), limit);
 
+    /// <summary>
+    /// Like <see cref="AwaitHandedOff"/>, but the limit applies again while the hints get fewer. With the swarm's smallest chunks, each
+    /// hint takes a round trip.
+    /// </summary>
+    public bool AwaitDrained(TimeSpan limit)
+    {
+        for (var before = Hints(); !AwaitHandedOff(limit); before = Hints())
+        {
+            if (Hints() >= before)
+            {
+                return false;
+            }
+        }
+
+        return true;
+
+        long Hints() => _nodes.Sum(static node => node.Node?.HintsWaiting.Sum(static waiting => waiting.Count) ?? 0);
+    }
+
     /// <summary>Waits until all nodes have the same metadata. All nodes must be running.</summary>
     public bool AwaitPaxos(TimeSpan limit) => Simulation.RunUntil(
         () => _nodes.TrueForAll(node => Of(node) is { Epoch.Value: > 0 } mine && mine == Of(_nodes[0])), limit);

@@ -24,7 +24,7 @@ public sealed record BatchRun : WorkloadRun
     private void Check(SimulatedCluster cluster, BatchWorkload workload, RunReport report)
     {
         (report.Succeeded, report.Failed) = (workload.Succeeded, workload.Failed);
-        report.Wrong = cluster.AwaitHandedOff(HandOffLimit)
+        report.Wrong = cluster.AwaitDrained(HandOffLimit)
             ? workload.Check(HealLimit)
             : $"batches or hints are still kept {HandOffLimit} after everything was healed";
         report.Probes.Hit("batch of unknown end is there whole", workload.UnknownButWhole);

@@ -26,7 +26,7 @@ public sealed record RegisterRun : WorkloadRun
 
     private void Check(SimulatedCluster cluster, RegisterWorkload workload, RunReport report)
     {
-        if (Workload.WriteConsistency == RegisterWorkloadOptions.Any && !cluster.AwaitHandedOff(HealLimit))
+        if (Workload.WriteConsistency == RegisterWorkloadOptions.Any && !cluster.AwaitDrained(HealLimit))
         {
             report.Wrong = $"hints still wait {HealLimit} after everything was healed";
             return;

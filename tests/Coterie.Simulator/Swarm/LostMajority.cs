@@ -33,7 +33,7 @@ internal sealed class LostMajority(SimulatedCluster cluster, FaultPlan faults)
         }
 
         AwaitWhole("before the loss");
-        cluster.AwaitHandedOff(Limit);
+        cluster.AwaitDrained(Limit);
         AwaitCompared(repairTime);
 
         // Raft groups may have changed their members meanwhile: that begins a few seconds after the ring has come to rest.
