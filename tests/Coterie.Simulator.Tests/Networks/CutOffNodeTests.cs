@@ -135,7 +135,7 @@ public sealed class CutOffNodeTests
     });
 
     [Fact]
-    public void A_write_that_missed_a_truncation_is_logged_as_a_risk_and_comes_back_with_the_old_rows() => Script.Run(new(), static script =>
+    public void A_write_that_missed_a_truncation_is_logged_and_comes_back_with_the_old_rows() => Script.Run(new(), static script =>
     {
         var cluster = script.Cluster;
         CreateSchemaAndCutOff(script);
