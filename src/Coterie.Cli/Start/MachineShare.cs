@@ -21,7 +21,7 @@ internal static class MachineShare
         [ServiceManager.SocketVariable] = null,
     };
 
-    /// <summary>Marks a line of output with its node. A JSON object stays one.</summary>
+    /// <summary>Adds the node's number to a log line: as a field if the line is JSON, and otherwise as a prefix.</summary>
     public static string Marked(int number, string line) => line.StartsWith("{\"", StringComparison.Ordinal)
         ? string.Create(CultureInfo.InvariantCulture, $"{{\"Node\":{number},{line.AsSpan(1)}")
         : $"{MachineSettings.NameOf(number)}: {line}";

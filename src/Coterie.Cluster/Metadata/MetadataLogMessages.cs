@@ -23,8 +23,8 @@ internal static partial class MetadataLogMessages
     [LoggerMessage(3, LogLevel.Information, "Metadata epoch {Epoch}: {Change}")]
     public static partial void Decided(this ILogger logger, long epoch, string change);
 
-    [LoggerMessage(14, LogLevel.Warning, "{Change}: {Warning}")]
-    public static partial void DropUnconfirmed(this ILogger logger, string change, string warning);
+    [LoggerMessage(14, LogLevel.Warning, "{Change} {Target}: {Warning}")]
+    public static partial void DropUnconfirmed(this ILogger logger, string change, string target, string warning);
 
     [LoggerMessage(4, LogLevel.Critical, "The metadata log is broken, this node must stop")]
     public static partial void LogBroken(this ILogger logger, Exception problem);

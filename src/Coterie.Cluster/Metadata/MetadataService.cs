@@ -203,10 +203,10 @@ public sealed class MetadataService : IMetadataView, IMetadataChanger, IEpochGat
 
             var (outcome, entry) = await _proposer.DecideAsync(change.At(_time.GetUtcNow(), _log.Current.FormatLevel), cancellationToken);
             var warning = entry is null ? null : await AnnounceAsync(outcome.Metadata, entry, change, cancellationToken);
-            if (warning is not null && change is DroppingChange)
+            if (warning is not null && change is DroppingChange { Target: var target })
             {
                 // DynamoDB's protocol cannot carry a warning.
-                _logger.DropUnconfirmed(change.GetType().Name, warning);
+                _logger.DropUnconfirmed(change.GetType().Name, target, warning);
             }
 
             return new ChangeResult(outcome, warning);

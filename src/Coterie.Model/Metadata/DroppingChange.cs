@@ -9,6 +9,9 @@ public abstract record DroppingChange : MetadataChange
     /// <summary>When the change was proposed, in whole milliseconds. Null before format level 7.</summary>
     public DateTimeOffset? DroppedAt { get; init; }
 
+    /// <summary>The keyspace, or the table with its keyspace, whose data is removed.</summary>
+    public abstract string Target { get; }
+
     public override FormatLevel LeastLevel => DroppedAt is null ? FormatLevel.Zero : MembershipChange.Since;
 
     public override MetadataChange At(DateTimeOffset now, FormatLevel level) =>
@@ -21,5 +24,7 @@ public abstract record DroppingChange : MetadataChange
 /// </summary>
 public sealed record ReplaceTable(string Keyspace, string Name, string By) : DroppingChange
 {
+    public override string Target => $"{Keyspace}.{Name}";
+
     public override FormatLevel LeastLevel => MembershipChange.Since;
 }

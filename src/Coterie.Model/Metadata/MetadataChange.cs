@@ -66,7 +66,10 @@ public sealed record CreateKeyspace(KeyspaceSchema Keyspace, bool IfNotExists) :
 /// <summary>ALTER KEYSPACE. A null option is left unchanged. <paramref name="Consistency"/> can change only while there are no tables.</summary>
 public sealed record AlterKeyspace(string Name, bool IfExists, ReplicationStrategy? Replication, bool? DurableWrites, KeyspaceConsistency? Consistency) : MetadataChange;
 
-public sealed record DropKeyspace(string Name, bool IfExists) : DroppingChange;
+public sealed record DropKeyspace(string Name, bool IfExists) : DroppingChange
+{
+    public override string Target => Name;
+}
 
 /// <summary>CREATE TABLE. The storage id in <see cref="Table"/> is ignored: applying the entry assigns the next one.</summary>
 public sealed record CreateTable(TableSchema Table, bool IfNotExists) : MetadataChange
@@ -132,7 +135,13 @@ public sealed record DropType(string Keyspace, string Name, bool IfExists) : Met
     public override FormatLevel LeastLevel => AlterTable.Since;
 }
 
-public sealed record DropTable(string Keyspace, string Name, bool IfExists) : DroppingChange;
+public sealed record DropTable(string Keyspace, string Name, bool IfExists) : DroppingChange
+{
+    public override string Target => $"{Keyspace}.{Name}";
+}
 
 /// <summary>TRUNCATE. Gives the table a new storage id; earlier and late-arriving writes stay under the old one.</summary>
-public sealed record TruncateTable(string Keyspace, string Name) : DroppingChange;
+public sealed record TruncateTable(string Keyspace, string Name) : DroppingChange
+{
+    public override string Target => $"{Keyspace}.{Name}";
+}

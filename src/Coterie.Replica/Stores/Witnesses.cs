@@ -146,7 +146,7 @@ internal sealed class Witnesses(bool isStoreNew)
         /// <summary>Whether a request is on its way.</summary>
         public bool IsAwaited { get; set; }
 
-        /// <summary>Whether the last request had a position to record.</summary>
+        /// <summary>Whether the last request asked this witness to record the store's position.</summary>
         public bool WasToRecord { get; set; }
 
         /// <summary>Whether the last request got no answer.</summary>

@@ -8,7 +8,7 @@ internal static class DiskState
     /// <summary>Less than a tenth of the disk is free. Nothing is discarded or refused yet.</summary>
     public const string Low = "running low";
 
-    /// <summary>Dropped tables are discarded at once, to gain space.</summary>
+    /// <summary>The disk is so nearly full that dropped tables are discarded at once.</summary>
     public const string NearlyFull = "nearly full";
 
     /// <summary>Writes are refused.</summary>
