@@ -16,6 +16,9 @@ public sealed record CheckoutRun : WorkloadRun
     /// <summary>The interval at which all devices act.</summary>
     public TimeSpan Tick { get; init; } = TimeSpan.FromMilliseconds(500);
 
+    /// <summary>Whether the faults can lose writes at ONE, by which lines are added and removed. Only the orders are then checked.</summary>
+    public bool LosesDisks { get; init; }
+
     public override StartedWorkload Start(SimulatedCluster cluster, IReadOnlyList<IPEndPoint> nodes)
     {
         var workload = new CheckoutWorkload(cluster, Keyspace, Tick, Mistake);
@@ -23,7 +26,7 @@ public sealed record CheckoutRun : WorkloadRun
         return new(workload.Stop, report =>
         {
             cluster.Simulation.RunFor(TimeSpan.FromSeconds(10));
-            report.Wrong = workload.Check();
+            report.Wrong = workload.Check(LosesDisks);
             (report.Succeeded, report.Failed) = (workload.Succeeded, workload.Failed);
         });
     }

@@ -12,12 +12,12 @@ public static class Exclusions
         ([FaultKind.ClockAhead, FaultKind.WrongClock], [Layout.ClocksApart]),
         ([FaultKind.FailSync], [Layout.PeriodicSync]),
         (
-            [Feature.WritesAtOne, Feature.WritesAtAny, Feature.EventualItems, Feature.Checkouts],
+            [Feature.WritesAtOne, Feature.WritesAtAny, Feature.EventualItems],
             [FaultKind.LoseStore, FaultKind.OldDisk, FaultKind.Remove, Layout.PeriodicSync]),
         ([Feature.WritesAtAll], [FaultKind.OldDisk, FaultKind.Remove]),
         (
             [Feature.SweptRows, Feature.ExpiringRows, Feature.MaxTtl],
-            [FaultKind.ClockStep, FaultKind.FreezeClock, FaultKind.ClockAhead, FaultKind.WrongClock, Layout.ClocksApart]),
+            [FaultKind.ClockStep, FaultKind.FreezeClock, Layout.ClocksApart]),
     ];
 
     public static IReadOnlySet<Pair> Pairs { get; } =

@@ -113,7 +113,13 @@ internal sealed class Features(SwarmPlan plan, SeededRandom random, BackupSchedu
             Workload = new() { Clients = Clients, ThinkTime = ThinkTime, HasIndex = true },
         },
         Feature.ExpiringRows or Feature.MaxTtl => ExpiringRows(feature),
-        Feature.Checkouts => new CheckoutRun { Replication = Replication, Keyspace = KeyspaceOf(feature), Tick = 4 * ThinkTime },
+        Feature.Checkouts => new CheckoutRun
+        {
+            Replication = Replication,
+            Keyspace = KeyspaceOf(feature),
+            Tick = 4 * ThinkTime,
+            LosesDisks = plan.LosesDisks,
+        },
         Feature.Events => new EventRun
         {
             Replication = Replication,

@@ -59,16 +59,18 @@ public sealed class CheckoutWorkload(SimulatedCluster cluster, string keyspace, 
         _machines.Clear();
     }
 
+    /// <param name="losesDisks">Whether a write at ONE may have been lost with a disk. Orders must survive that.</param>
     /// <returns>The first violation; null if there is none.</returns>
-    public string? Check()
+    public string? Check(bool losesDisks)
     {
         var (cart, orders) = cluster.Simulation.Run(_supervisor, () => _clients.Of(_supervisor).RetryAsync(ReadAllAsync, default), Limit);
         var places = orders.SelectMany(static order => order.Cart.Lines).Concat(cart.Lines).CountBy(static line => line.Sku).ToDictionary();
+        HashSet<string> added = losesDisks ? [] : _added, removed = losesDisks ? [] : _removed;
         string[] violations =
         [
             .. places.Where(static line => line.Value > 1).Select(static line => $"line {line.Key} is in several places"),
-            .. _added.Except(_mayBeRemoved).Except(places.Keys).Select(static line => $"line {line} is lost"),
-            .. _removed.Intersect(cart.Quantities.Keys).Select(static line => $"line {line} is back"),
+            .. added.Except(_mayBeRemoved).Except(places.Keys).Select(static line => $"line {line} is lost"),
+            .. removed.Intersect(cart.Quantities.Keys).Select(static line => $"line {line} is back"),
             .. _results.Where(result => result.Lines != LinesOf(orders.Find(order => order.Id == result.Id)))
                 .Select(static result => $"checkout {result.Id} returned [{result.Lines}], which is not the stored order"),
         ];
