@@ -1,7 +1,9 @@
+using Coterie.Simulator.Cluster;
 using Coterie.Simulator.Faults;
 using Coterie.Simulator.Mistakes;
 using Coterie.Simulator.Runs;
 using Coterie.Simulator.Tests.Runs;
+using Coterie.Simulator.Workloads;
 
 namespace Coterie.Simulator.Tests.Rows;
 
@@ -50,6 +52,20 @@ public sealed class RowTests
     }
 
     [Fact]
+    public void Replicas_that_differ_after_a_read_at_all_are_found()
+    {
+        // The clients only write, so no other check can notice that the table has no read repair.
+        var run = Faulty with
+        {
+            Workload = new() { ScanShare = 0 },
+            Faults = FaultOptions.None with { LossChance = 0.05 },
+            Span = TimeSpan.FromSeconds(10),
+            HasHints = false,
+        };
+        (run with { Plant = CreateTableWithoutReadRepair }).MustBeFound(run, 5, Differ);
+    }
+
+    [Fact]
     public void Brief_answers_that_are_merged_are_found() =>
         (Faulty with { Cluster = new() { Tampering = static _ => FrameMistakes.BriefAnswersAreMerged() } }).MustBeFound(Faulty, 30, Misses, Back, Differ);
 
@@ -57,4 +73,12 @@ public sealed class RowTests
     [Quick]
     public void A_merge_that_forgets_deletions_is_found() =>
         (Faulty with { Cluster = new() { Merge = WrongMerge.DeletionsAreForgotten } }).MustBeFound(Faulty, 10, Misses, Back, Differ);
+
+    private static void CreateTableWithoutReadRepair(SimulatedCluster cluster) =>
+        new ClientPool(cluster.Simulation, cluster.CqlAddresses, cluster.Simulation.RandomStream("mistake"), count: 1, network: 14).Prepare(
+            [
+                $"CREATE KEYSPACE IF NOT EXISTS sim WITH replication = {Replication.Three}",
+                $"CREATE TABLE IF NOT EXISTS {RowWorkload.Table} (p int, c int, v text, PRIMARY KEY (p, c)) WITH read_repair = 'NONE'",
+            ],
+            TimeSpan.FromSeconds(30));
 }
