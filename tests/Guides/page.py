@@ -7,7 +7,7 @@ DOCS = pathlib.Path(__file__).resolve().parents[2] / "docs"
 
 # A line of an indented or a fenced block that a reader is meant to type. Other lines there are output or configuration.
 TYPED = re.compile(
-    r"\$ |cqlsh> |(\./)?coterie [a-z]|(mv|helm|kubectl|docker|podman) "
+    r"\$ |cqlsh> |(\./)?coterie [a-z]|(mv|aws|helm|kubectl|docker|podman) "
     r"|(ALTER|CREATE|DROP|TRUNCATE|INSERT|UPDATE|DELETE|SELECT|GRANT|COPY) ")
 
 # A command that a sentence tells the reader to run.

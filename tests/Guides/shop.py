@@ -1,5 +1,7 @@
 """The data that the manual's examples assume, and what the tests ask about it."""
 
+import shlex
+
 import boto3
 import botocore.config
 from machines import Machine, start, until
@@ -53,6 +55,13 @@ def dynamodb(machine: Machine, key: str = "any", secret: str = "any"):
     return boto3.client(
         "dynamodb", "us-east-1", endpoint_url=f"http://{machine.address}:8000",
         aws_access_key_id=key, aws_secret_access_key=secret, config=config)
+
+
+def aws(client, step: str) -> dict:
+    """Makes the request of an `aws dynamodb` command, so that the tests do not need Amazon's command line."""
+    operation, *options = shlex.split(step, comments=True)[2:]
+    members = {name.title().replace("-", ""): value for name, value in zip(options[::2], options[1::2], strict=True) if name != "--region"}
+    return getattr(client, operation.replace("-", "_"))(**members)
 
 
 def create_items(client, table: str, **options) -> None:

@@ -84,6 +84,53 @@ def test_recovering_from_two_lost_disks_of_three(site, page):
     assert shop.ids_of_sole_survivor(one, [two, three]) == ORDERS
 
 
+@pytest.mark.follows("guide/repair/most-disks.md", "2. Start the nodes with empty data directories")
+def test_emptying_all_initial_nodes_while_the_survivor_is_away(site, page):
+    first = site.cluster(2)
+    survivor = site.machine("10.0.0.3", Join=["10.0.0.1:7000"])
+    start(survivor)
+    shop.settle(survivor, 3)
+    shop.create(survivor)
+    for machine in (survivor, *first):
+        machine.kill()
+
+    page.says("rename `InitialNodes` to `Join`, and add a surviving node")
+    for machine in first:
+        shutil.rmtree(machine.data)
+        machine.configure(InitialNodes=[], Join=["10.0.0.1:7000", "10.0.0.2:7000", "10.0.0.3:7000"])
+        machine.begin()
+    until("the emptied node waits", lambda: f"waiting for {survivor.address}:7000" in (first[0].folder / "log").read_text())
+    assert not first[0].tries("coterie cql -e 'SELECT key FROM system.local'")
+
+    page.says("In leaderless keyspaces, the surviving replica refills the others.")
+    survivor.begin()
+    for machine in first:
+        machine.wait_until_ready()
+    shop.settle(survivor, 3)
+    assert shop.ids_of_sole_survivor(first[0], [first[1], survivor]) == ORDERS
+
+
+@pytest.mark.follows("guide/repair/most-disks.md", 'If the log says "No cluster is formed"')
+def test_abandoning_the_data_of_all_nodes(site, page):
+    machines = site.cluster(3)
+    shop.create(machines[0])
+    for machine in machines:
+        machine.stop()
+    for machine in machines:
+        shutil.rmtree(machine.data / "store")
+        machine.begin()
+    until("no cluster is formed", lambda: "No cluster is formed" in (machines[0].folder / "log").read_text())
+
+    page.says("To abandon the old data, start each node that the message names once")
+    for machine in machines:
+        machine.stop()
+        machine.begin("start", "--config", "coterie.json", page.step("--FormNewCluster"))
+    for machine in machines:
+        machine.wait_until_ready()
+    shop.settle(machines[0], 3)
+    assert machines[0].rows("SELECT table_name FROM system_schema.tables WHERE keyspace_name = 'shop'", "ONE") == []
+
+
 @pytest.mark.follows("guide/repair/most-disks.md", 'If the log says "No cluster is formed"')
 def test_putting_back_a_store_that_was_set_aside(site, page):
     machines = site.cluster(3)
@@ -95,7 +142,7 @@ def test_putting_back_a_store_that_was_set_aside(site, page):
         (machine.data / "store").rename(machine.data / "store.corrupt-1")
         machine.begin()
 
-    page.says("A new cluster never replaces the old one automatically.")
+    page.says("A new cluster never replaces the old one automatically")
     until("no cluster is formed", lambda: "No cluster is formed" in (one.folder / "log").read_text())
 
     page.says("Delete the new `store` and rename the old one in its place. The other nodes recover from it.")

@@ -13,6 +13,8 @@ pytestmark = pytest.mark.long
 def test_listing_the_nodes_for_a_balancer(site, page):
     machines = site.cluster(3, each=shop.with_dynamodb)
     shop.settle(machines[0], 3)
+    shop.create_items(shop.dynamodb(machines[0]), "carts")
+    assert shop.aws(shop.dynamodb(machines[0]), page.step("list-tables"))["TableNames"] == ["carts"]
     step = page.step("localnodes").replace("curl", "curl --silent")
     assert sorted(json.loads(machines[0].type(step))) == [machine.address for machine in machines]
 
@@ -45,13 +47,33 @@ def test_exporting_and_importing_a_table(site, page):
     client = shop.dynamodb(one)
     shop.create_items(client, "orders")
     one.type(page.step("coterie export"))
-    (one.folder / "orders.json").write_text(json.dumps({"Table": client.describe_table(TableName="orders")["Table"]}, default=str))
+    describe, file = page.step("describe-table").split(" > ")
+    (one.folder / file).write_text(json.dumps({"Table": shop.aws(client, describe)["Table"]}, default=str))
     client.delete_table(TableName="orders")
 
     # Coterie's export stands in for Amazon's, which has the same format.
     page.says("creates the table if it is missing")
     one.type(page.step("coterie import").replace("exports/shop", "exports/back"))
     assert client.scan(TableName="orders", ConsistentRead=True)["Items"] == [shop.ITEM]
+
+
+@pytest.mark.follows("guide/dynamodb/backups.md")
+def test_backing_up_and_restoring_through_the_api(site, page):
+    machines = site.cluster(3, each=shop.with_dynamodb, Backup={"To": "/mnt/backups"})
+    client, other = shop.dynamodb(machines[0]), shop.dynamodb(machines[1])
+    shop.create_items(client, "carts")
+    arn = shop.aws(client, page.step("create-backup"))["BackupDetails"]["BackupArn"]
+
+    page.says("**Wait for `AVAILABLE` before you change what you want to keep**")
+    describe = page.step("describe-backup").replace("ARN", arn)
+    until("it is available", lambda: shop.aws(client, describe)["BackupDescription"]["BackupDetails"]["BackupStatus"] == "AVAILABLE")
+
+    page.says("until DeleteBackup, also after DeleteTable")
+    client.delete_table(TableName="carts")
+    page.says("Any node serves them.")
+    shop.aws(other, page.step("restore-table-from-backup").replace("ARN", arn))
+    until("the table is active", lambda: other.describe_table(TableName="carts-restored")["Table"]["TableStatus"] == "ACTIVE")
+    assert other.scan(TableName="carts-restored", ConsistentRead=True)["Items"] == [shop.ITEM]
 
 
 @pytest.mark.follows("guide/dynamodb/kinds-of-table.md", "The number of copies")
