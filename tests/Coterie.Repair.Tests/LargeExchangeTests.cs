@@ -1,5 +1,6 @@
 using Coterie.Cluster.Transport;
 using Coterie.Model;
+using Coterie.Model.Messages;
 using static Coterie.Repair.Tests.TestRows;
 
 namespace Coterie.Repair.Tests;
@@ -84,6 +85,33 @@ public sealed class LargeExchangeTests : IAsyncDisposable
 
         Assert.Equal(0, _pair.Figures.RowsSent);
         Assert.InRange(furthest, 1, 2 * PageBytes);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_key_is_asked_for_only_a_few_times_when_each_reply_holds_one_row(bool areRecent)
+    {
+        const int Count = 24;
+        for (var id = 0; id < Count; id++)
+        {
+            await _pair.Local.WriteAsync((Key(id), Large(id, timestamp: 1)));
+            await _pair.Peer.WriteAsync((Key(id), Large(id, timestamp: 2)));
+        }
+
+        if (!areRecent)
+        {
+            _pair.Settle();
+        }
+
+        var (keys, replies) = (0, 0);
+        _pair.Asked = (verb, body) => keys += verb == Verb.RowFetch ? RowFetchRequest.Read(body).Keys.Count : 0;
+        _pair.Answered = (node, verb, _) => replies += verb == Verb.RowFetch && _pair.IsPeer(node) ? 1 : 0;
+
+        await _pair.CompareAsync();
+
+        Assert.Equal(_pair.Local.Rows(), _pair.Peer.Rows());
+        Assert.InRange(keys, Count, 3 * replies);
     }
 
     private async Task LargeRowsAsync(int count)

@@ -228,11 +228,11 @@ public static class EntryList
 public sealed record RowFetchRequest(TreeRequestHead Head, IReadOnlyList<byte[]> Keys) : IWritable
 {
     /// <summary>Returns as many keys as fit in one request, at least one, starting at the given index.</summary>
-    public static List<byte[]> NextBatch(IReadOnlyList<byte[]> keys, int from)
+    public static List<byte[]> NextBatch(IReadOnlyList<byte[]> keys, int from, int countMax = Limits.TreeRowsMax)
     {
         var some = new List<byte[]>();
         var bytes = 0;
-        for (var i = from; i < keys.Count && some.Count < Limits.TreeRowsMax && bytes < Limits.TreeKeyBytesMax; i++)
+        for (var i = from; i < keys.Count && some.Count < countMax && bytes < Limits.TreeKeyBytesMax; i++)
         {
             some.Add(keys[i]);
             bytes += keys[i].Length;

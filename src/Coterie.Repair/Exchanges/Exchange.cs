@@ -368,11 +368,9 @@ internal sealed class Exchange
     {
         for (var sent = 0; sent < keys.Count;)
         {
-            var some = RowFetchRequest.NextBatch(keys, sent);
             sent += await TransferAsync(async () =>
             {
-                var page = await _replicas.AskAsync(source, Verb.RowFetch, new RowFetchRequest(_head, some).ToBytes());
-                var fetched = FetchedRows.OfKeys(page, some);
+                var fetched = await _replicas.FetchAsync(source, _head, keys, sent);
                 await _delivery.SendAsync(target, fetched);
                 return fetched.Keys;
             });

@@ -1,9 +1,7 @@
 using System.Buffers;
-using Coterie.Cluster.Transport;
 using Coterie.Model.Keys;
 using Coterie.Model.Messages;
 using Coterie.Model.Rows;
-using Coterie.Model.Wire;
 
 namespace Coterie.Repair.Exchanges;
 
@@ -95,8 +93,7 @@ internal sealed class InFlightRows(
 
     private async Task<FetchedRows> FetchAsync(NodeId node, IReadOnlyList<byte[]> keys, int from)
     {
-        var some = RowFetchRequest.NextBatch(keys, from);
-        var fetched = FetchedRows.OfKeys(await replicas.AskAsync(node, Verb.RowFetch, new RowFetchRequest(head, some).ToBytes()), some);
+        var fetched = await replicas.FetchAsync(node, head, keys, from);
         figures.Count(rowsRead: fetched.Rows);
         return fetched;
     }

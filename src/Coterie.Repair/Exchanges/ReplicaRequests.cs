@@ -1,5 +1,7 @@
 using Coterie.Cluster.Transport;
+using Coterie.Model.Messages;
 using Coterie.Model.Threading;
+using Coterie.Model.Wire;
 
 namespace Coterie.Repair.Exchanges;
 
@@ -8,8 +10,26 @@ internal sealed class ReplicaRequests(IMessenger messenger, NodeId self, TimeSpa
 {
     private const int AttemptsMax = 5;
 
+    // Lanes share this without a lock, since any value from one to the limit is valid.
+    private int _keysPerFetch = Limits.TreeRowsMax;
+
     /// <summary>The epoch in which the exchange began. Its requests carry it, so that they are refused after a reset of floors.</summary>
     public Epoch? Began { get; init; }
+
+    /// <summary>Reads one page of the rows with these keys, starting at the given index.</summary>
+    /// <remarks>
+    /// A page may cover only a few of the keys in a request, and the rest must be sent again. So after such a page, requests name only
+    /// twice as many keys as it covered, and grow from there.
+    /// </remarks>
+    /// <exception cref="ExchangeFailedException">The replica did not reply, or refused.</exception>
+    public async Task<FetchedRows> FetchAsync(NodeId node, TreeRequestHead head, IReadOnlyList<byte[]> keys, int from)
+    {
+        var countMax = _keysPerFetch;
+        var some = RowFetchRequest.NextBatch(keys, from, countMax);
+        var fetched = FetchedRows.OfKeys(await AskAsync(node, Verb.RowFetch, new RowFetchRequest(head, some).ToBytes()), some);
+        _keysPerFetch = Math.Min(2 * (fetched.Keys < some.Count ? fetched.Keys : countMax), Limits.TreeRowsMax);
+        return fetched;
+    }
 
     /// <summary>Sends the same request to both replicas in parallel.</summary>
     /// <exception cref="ExchangeFailedException">A replica did not reply, or refused.</exception>
