@@ -62,24 +62,27 @@ public sealed class BatchReplayer(
     {
         while (!Stopping.IsCancellationRequested)
         {
-            if (!cluster.Gate.IsClosed)
+            // Pause only when a chunk brings no progress, so that a backlog is replayed as fast as the replicas accept it.
+            if (cluster.Gate.IsClosed || !await FinishDueAsync())
             {
-                await FinishDueAsync();
+                await WaitAsync(cluster.Time.UntilNext(CheckInterval));
             }
-
-            await WaitAsync(cluster.Time.UntilNext(CheckInterval));
         }
     }
 
-    private async Task FinishDueAsync()
+    /// <summary>Replays one chunk of the batches that are due. Returns whether any of them was finished.</summary>
+    private async Task<bool> FinishDueAsync()
     {
+        var hasFinishedAny = false;
         foreach (var batch in await ReadAsync(_age) ?? [])
         {
             if (!Stopping.IsCancellationRequested)
             {
-                await FinishAsync(batch);
+                hasFinishedAny |= await TryFinishAsync(batch);
             }
         }
+
+        return hasFinishedAny;
     }
 
     /// <summary>Reads a chunk of batches that are at least this old, and drops damaged ones. Null if the store read fails.</summary>
@@ -110,13 +113,13 @@ public sealed class BatchReplayer(
         }
     }
 
-    private async Task FinishAsync(BatchRecord batch)
+    private async Task<bool> TryFinishAsync(BatchRecord batch)
     {
         var end = await ReplayAllAsync(batch);
         if (cluster.Gate.IsClosed)
         {
             // The replay's hints may be too late for the handover, so the batch must not be deleted. It is handed over itself.
-            return;
+            return false;
         }
 
         if (end.IsOver)
@@ -128,6 +131,8 @@ public sealed class BatchReplayer(
         {
             await TryHandOverAsync(batch);
         }
+
+        return end.IsOver;
     }
 
     /// <summary>Moves the batch to another member, preferably one without a copy. Returns false if this node still holds it.</summary>

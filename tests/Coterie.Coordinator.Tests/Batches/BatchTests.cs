@@ -128,6 +128,25 @@ public sealed class BatchTests
     }
 
     [Fact]
+    public async Task A_backlog_of_several_chunks_is_replayed_without_a_pause()
+    {
+        const int Count = 3 * Limits.BatchesReplayedMax;
+        var (cluster, ids) = (new TestCluster(hints: Ages), new TestIds());
+        for (var i = 0; i < Count; i++)
+        {
+            var record = new BatchRecord(ids.NextGuid(), [TestReplicas.Node(0)], [TestCluster.Mutation("a", (RowKey(1), Value(10, "x")))]);
+            Assert.Equal(ReplyStatus.Ok, cluster.Replica(0).Handle(Verb.BatchStore, record.ToBytes()).Status);
+        }
+
+        cluster.Time.Advance(2 * Timeout);
+        await using var replayer = cluster.CreateBatchReplayer(0);
+        replayer.Start(cluster.Time, static error => Assert.Fail(error.ToString()));
+
+        await HandoffTests.UntilAsync(cluster, () => Kept(cluster).Sum() == 0, step: TimeSpan.Zero);
+        Assert.Equal(Count, cluster.HintCounters.BatchesReplayed.Value);
+    }
+
+    [Fact]
     public async Task A_batch_with_an_expired_mutation_replays_the_rest_and_counts_as_too_late()
     {
         var cluster = new TestCluster(hints: Ages);

@@ -259,13 +259,13 @@ public sealed class HandoffTests
         Assert.Equal(20, waiting.Count + cluster.HintCounters.Dropped(HintDrop.Full));
     }
 
-    internal static async Task UntilAsync(TestCluster cluster, Func<bool> condition)
+    internal static async Task UntilAsync(TestCluster cluster, Func<bool> condition, TimeSpan? step = null)
     {
         using var maxWait = new CancellationTokenSource(TimeSpan.FromSeconds(30));
         while (!condition())
         {
             Assert.False(maxWait.IsCancellationRequested, "not within 30 s");
-            cluster.Time.Advance(TimeSpan.FromMilliseconds(100));
+            cluster.Time.Advance(step ?? TimeSpan.FromMilliseconds(100));
             await Task.Yield();
         }
     }
