@@ -41,7 +41,7 @@ public sealed class FaultPlan
         _random = cluster.Simulation.RandomStream("faults");
         _losses = new LossRule(cluster, options.SparesDatacenters);
         Upgrade = new RollingUpgrade(cluster, _random, Note);
-        var members = new MemberFaults(this, cluster, options, _random, _losses);
+        Members = new MemberFaults(this, cluster, options, _random, _losses);
         _faults =
         [
             (FaultKind.Kill, options.Kill, () => Crash(Draw(), silent: false)),
@@ -62,20 +62,20 @@ public sealed class FaultPlan
             (FaultKind.Away, options.Away, () => SendAway(Draw())),
             (FaultKind.LoseStore, options.LoseStore, () => LoseStore(Draw())),
             (FaultKind.CutDatacenter, options.CutDatacenter, () => CutDatacenter(Draw())),
-            (FaultKind.Join, options.Join, members.Join),
-            (FaultKind.Leave, options.Leave, () => members.Leave(Draw())),
-            (FaultKind.Keep, options.Keep, members.Keep),
-            (FaultKind.Remove, options.Remove, members.Remove),
-            (FaultKind.Alter, options.Alter, members.Alter),
-            (FaultKind.ChangeRack, options.ChangeRack, () => members.ChangeRack(Draw())),
+            (FaultKind.Join, options.Join, Members.Join),
+            (FaultKind.Leave, options.Leave, () => Members.Leave(Draw())),
+            (FaultKind.Keep, options.Keep, Members.Keep),
+            (FaultKind.Remove, options.Remove, Members.Remove),
+            (FaultKind.Alter, options.Alter, Members.Alter),
+            (FaultKind.ChangeRack, options.ChangeRack, () => Members.ChangeRack(Draw())),
             (FaultKind.ClockAhead, options.ClockAhead, () => SetClockAhead(Draw())),
             (FaultKind.OldDisk, options.OldDisk, RevertDisk),
-            (FaultKind.InterruptedLeave, options.InterruptedLeave, members.InterruptLeave),
+            (FaultKind.InterruptedLeave, options.InterruptedLeave, Members.InterruptLeave),
             (FaultKind.Throttle, options.Throttle, () => Throttle(Draw(), Draw())),
             (FaultKind.SmallDisk, options.SmallDisk, () => ShrinkDisk(Draw())),
             (FaultKind.SickNode, options.SickNode, () => Sicken(Draw(), Sicknesses)),
             (FaultKind.WrongClock, options.WrongClock, () => Sicken(Draw(), [SicknessKind.ClockAhead, SicknessKind.ClockBehind])),
-            (FaultKind.AlterDatacenters, options.AlterDatacenters, members.AlterDatacenters),
+            (FaultKind.AlterDatacenters, options.AlterDatacenters, Members.AlterDatacenters),
             (FaultKind.Upgrade, options.Upgrade, Upgrade.Step),
         ];
         _faults = Array.FindAll(_faults, fault => fault.Weight > 0 && options.Only?.Contains(fault.Kind) != false);
@@ -102,6 +102,8 @@ public sealed class FaultPlan
         select fault.Kind;
 
     internal RollingUpgrade Upgrade { get; }
+
+    internal MemberFaults Members { get; }
 
     private bool AreAllWhole => _cluster.Nodes.All(static node => node.IsWhole);
 

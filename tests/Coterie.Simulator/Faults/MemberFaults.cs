@@ -1,3 +1,4 @@
+using Coterie.Model.Metadata.Ring;
 using Coterie.Simulator.Cluster;
 using Coterie.Simulator.Kernel;
 
@@ -74,6 +75,25 @@ internal sealed class MemberFaults(FaultPlan plan, SimulatedCluster cluster, Fau
         {
             plan.Note($"asked for {copies} copies");
         }
+    }
+
+    /// <summary>
+    /// Asks for fewer copies if a keyspace has more than there are nodes, as docs/guide/operate/conflicts.md says. That happens when a
+    /// leave overtakes a delayed request for more copies. The cluster must be healed and at rest.
+    /// </summary>
+    public void CorrectCopies(TimeSpan limit)
+    {
+        var hasAsked = plan.Injected.Overlaps([FaultKind.Alter, FaultKind.AlterDatacenters]);
+        if (hasAsked && HasTooManyCopies() && cluster.Alter(options.CopiesMax))
+        {
+            plan.Note("asked for no more copies than there are nodes");
+            cluster.Simulation.RunUntil(() => !HasTooManyCopies(), limit);
+            cluster.AwaitServing(limit);
+        }
+
+        bool HasTooManyCopies() => cluster.Newest.Keyspaces.Values
+            .SelectMany(static keyspace => CopyPlace.Of(keyspace.RequestedReplication))
+            .Any(place => place.CopiesOn(cluster.Newest.Nodes.Values) < place.Copies);
     }
 
     public void AlterDatacenters()

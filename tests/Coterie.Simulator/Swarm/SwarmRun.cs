@@ -141,6 +141,7 @@ public sealed record SwarmRun : ClusterRun
         }
 
         cluster.AwaitServing(HealLimit);
+        faults.Members.CorrectCopies(HealLimit);
         if (faults.Injected.Contains(FaultKind.OldDisk) || faults.Injected.Contains(FaultKind.Remove))
         {
             // Count one more lost disk. A node that came back with an old disk, or after its removal, may have acknowledged writes
