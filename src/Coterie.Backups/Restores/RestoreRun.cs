@@ -64,6 +64,7 @@ internal sealed class RestoreRun(RestoreRequest request, BackupContext node, Res
     private async Task RestoreAsync(CancellationToken cancellationToken)
     {
         var source = await BackupSource.OpenAsync(node.Storage.OpenStore, request.From, cancellationToken);
+        await RestoredSchema.DecideEarlierChangesAsync(node.Changer, cancellationToken);
         var steps = await RestoreSteps.OfAsync(
             request, node.Metadata, node.Ids.NextGuid(),
             name => source.Catalog.ReadPartsAsync(source.Choose(name, request.At).Folder, Note, cancellationToken));
