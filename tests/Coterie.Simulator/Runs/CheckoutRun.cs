@@ -16,7 +16,7 @@ public sealed record CheckoutRun : WorkloadRun
     /// <summary>The interval at which all devices act.</summary>
     public TimeSpan Tick { get; init; } = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>Whether the faults can lose writes at ONE, by which lines are added and removed. Only the orders are then checked.</summary>
+    /// <summary>Whether the faults can lose writes at ONE, which add and remove lines. Only the orders are then checked.</summary>
     public bool LosesDisks { get; init; }
 
     public override StartedWorkload Start(SimulatedCluster cluster, IReadOnlyList<IPEndPoint> nodes)
