@@ -223,7 +223,13 @@ public sealed class HorizonIndex
             return Task.FromException(new IOException("the floors were reset in the meantime"));
         }
 
+        var completes = entry.State.Deletes.IsIncomplete && !state.Deletes.IsIncomplete;
         entry.State = state;
+        if (completes)
+        {
+            SpareNewTablesIfComplete();
+        }
+
         return _store.PutAsync(HorizonStore.KeyOf(entry.Table, entry.Group), state);
     }
 
@@ -257,11 +263,6 @@ public sealed class HorizonIndex
             return _snapshot;
         }
 
-        if (_losses.MayConcernNewTables && metadata.IsBootstrapped && IsComplete(_snapshot))
-        {
-            _losses.SpareFrom(_snapshot.Metadata.NextStorageId);
-        }
-
         var before = _snapshot.Tables;
         var isSameRing = ReferenceEquals(_snapshot.Metadata.Nodes, metadata.Nodes) && ReferenceEquals(_snapshot.Metadata.Ring, metadata.Ring);
         var tables = new Dictionary<uint, TableDeletes>();
@@ -283,7 +284,21 @@ public sealed class HorizonIndex
             }
         }
 
-        return _snapshot = new Snapshot(metadata, tables);
+        _snapshot = new Snapshot(metadata, tables);
+        SpareNewTablesIfComplete();
+        return _snapshot;
+    }
+
+    /// <summary>
+    /// Records that the last loss concerns no later table, as soon as that is known. A restart forgets the snapshot, and the node may learn
+    /// of new tables before it builds another.
+    /// </summary>
+    private void SpareNewTablesIfComplete()
+    {
+        if (_losses.MayConcernNewTables && IsComplete(_snapshot))
+        {
+            _losses.SpareFrom(_snapshot.Metadata.NextStorageId);
+        }
     }
 
     private List<GroupEntry> Entries(StorageId table, string keyspace, FloorReset reset)
