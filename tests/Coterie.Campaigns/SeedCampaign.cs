@@ -72,8 +72,10 @@ internal sealed class SeedCampaign(CampaignOptions options, TextWriter output, T
     private IEnumerable<(string Workload, ulong Seed)> Turns()
     {
         // Fresh seeds begin at the time, so that they also differ from those of other machines and of records that were deleted.
+        // It is in microseconds, so that a campaign does not run into the seeds of another that was started a moment later.
+        var now = (ulong)(TimeProvider.System.GetUtcNow() - DateTimeOffset.UnixEpoch).TotalMicroseconds;
         var (first, last) = options.HasFreshSeeds
-            ? (Math.Max((ulong)TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds(), (_record?.HighestSeed ?? 0) + 1), ulong.MaxValue)
+            ? (Math.Max(now, (_record?.HighestSeed ?? 0) + 1), ulong.MaxValue)
             : (options.FirstSeed, options.LastSeed);
         for (var seed = first; seed >= first && seed <= last; seed++)
         {
