@@ -84,6 +84,41 @@ public sealed class StorageWriterTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task On_a_full_disk_a_write_that_may_use_the_reserve_does_not_fail_with_one_that_may_not()
+    {
+        Enqueue();
+        await _engine.CommitBegunAsync();
+        var (row, own) = (Enqueue(), new Write(10) { MayUseReserve = true });
+        Assert.True(_writer.TryEnqueue(own));
+        _engine.End(new StorageFullException("no space"));
+
+        await _engine.CommitBegunAsync();
+        _engine.End(new StorageFullException("no space"));
+        _engine.EndAllFromNowOn();
+
+        Assert.Equal((WriteResult.Full, WriteResult.Durable), (await row.Result, await own.Result));
+        await _writer.StopAsync();
+    }
+
+    [Fact]
+    public async Task A_batch_that_is_full_takes_no_further_write()
+    {
+        var follower = new Follower();
+        _writer.Followers = [follower];
+        Enqueue();
+        await _engine.CommitBegunAsync();
+        Enqueue();
+        var last = Enqueue();
+        follower.Bytes = 1 << 30;
+
+        _engine.EndAllFromNowOn();
+
+        Assert.Equal(WriteResult.Durable, await last.Result);
+        Assert.Equal(3, _engine.Commits);
+        await _writer.StopAsync();
+    }
+
+    [Fact]
     public async Task A_write_that_cannot_be_serialized_fails_alone()
     {
         var first = Enqueue();

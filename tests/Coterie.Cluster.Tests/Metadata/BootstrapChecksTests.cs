@@ -50,6 +50,19 @@ public sealed class BootstrapChecksTests
         Assert.Empty(BootstrapChecks.Problems(Settings(hasBeenMember: true), [(address, member)]));
     }
 
+    [Fact]
+    public void A_cluster_turns_a_stranger_away_unless_it_may_join()
+    {
+        var settings = Settings(hasBeenMember: false);
+        var hello = Hello(1, hasBeenMember: true) with { ClusterId = new ClusterId(new Guid(1, 0, 0, new byte[8])) };
+
+        var problem = Assert.Single(BootstrapChecks.Problems(settings, [(Addresses[1], hello)]));
+        Assert.Contains("formed without this node", problem, StringComparison.Ordinal);
+        Assert.Empty(BootstrapChecks.Problems(settings, [(Addresses[1], hello with { KnowsReceiver = true })]));
+        var asksFurther = settings with { InitialNodes = [Addresses[0], Addresses[1]], FurtherNodes = [Addresses[2]] };
+        Assert.Empty(BootstrapChecks.Problems(asksFurther, [(Addresses[1], hello)]));
+    }
+
     private static BootstrapSettings Settings(bool hasBeenMember) => new(Node(0), "test", [.. Addresses]) { HasBeenMember = hasBeenMember };
 
     private static (IPEndPoint Address, HelloMessage Hello) Answer(int number, bool hasBeenMember) => (Addresses[number], Hello(number, hasBeenMember));

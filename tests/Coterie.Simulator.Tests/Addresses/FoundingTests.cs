@@ -91,6 +91,21 @@ public sealed class FoundingTests
             script.Await(() => moved.Node?.Id == id);
         });
 
+    [Fact]
+    public void An_emptied_node_is_turned_away_if_no_member_knows_its_address() => Script.Run(new(), static script =>
+    {
+        var (nodes, address) = (script.Cluster.Nodes, new IPAddress([10, 0, 0, 99]));
+        var stranger = nodes[2];
+        stranger.LoseStore();
+        stranger.MoveTo(address, [nodes[0].Machine.Address, nodes[1].Machine.Address, address]);
+        stranger.MayBeRefused = true;
+
+        stranger.Start();
+
+        script.Await(() => stranger.Refused is not null);
+        Assert.Contains("formed without this node", stranger.Refused, StringComparison.Ordinal);
+    });
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

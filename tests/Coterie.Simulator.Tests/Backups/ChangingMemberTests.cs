@@ -1,5 +1,6 @@
 using Coterie.Backups.Catalog;
 using Coterie.Host.Backups;
+using Coterie.Model.Metadata;
 using Coterie.Model.Metadata.Drops;
 using Coterie.Model.Metadata.Ring;
 using Coterie.Simulator.Backups;
@@ -74,8 +75,15 @@ public sealed class ChangingMemberTests
             script.Wait(30);
             var group = script.Cluster.Nodes[0].Node!.Groups[0].Group;
             var split = new DivideGroup(group.Id, [new(group.Ranges[0].End.Value - 1)]);
+            var before = new BackupPlacement(script.Cluster.Newest);
 
             Assert.False(BackUp(script, () => Assert.True(SimulatedCluster.TryChange(script.Cluster.Nodes[0], split))).Complete);
+
+            // The parts of members that made their checkpoints before or after the split would count.
+            var after = new BackupPlacement(script.Cluster.Newest);
+            Assert.All(
+                BackupPlacement.During([before, after], "g"),
+                range => Assert.All(range.First, node => Assert.True(after.HasSince(before, node.Id, "g", range.End))));
         });
 
     [Theory]
@@ -92,15 +100,51 @@ public sealed class ChangingMemberTests
                 select (Stayed: fewer.Has(node.Id, keyspace, range.End), Counts: last.HasSince(first, node.Id, keyspace, range.End));
 
             Assert.Equal([(false, false), (true, true)], replicas.Distinct().Order());
+            Assert.All(
+                from range in BackupPlacement.During([first, fewer], keyspace) from node in range.First select (node.Id, range.End),
+                one => Assert.Equal(fewer.Has(one.Id, keyspace, one.End), fewer.HasSince(first, one.Id, keyspace, one.End)));
 
-            BackupPlacement AskForCopies(int copies)
-            {
-                script.Must($"ALTER KEYSPACE {keyspace} WITH replication = {new Replication(copies)}");
-                script.Await(() => script.Cluster.Newest is var metadata && PlacedRange.AllOf(metadata, metadata.Keyspaces[keyspace])
-                    .All(range => range.ToCome is null && range.Present.Count == copies));
-                return new BackupPlacement(script.Cluster.Newest);
-            }
+            BackupPlacement AskForCopies(int copies) => new(ChangeCopies(script, keyspace, copies));
         });
+
+    [Theory]
+    [InlineData("s")]
+    [InlineData("g")]
+    public void A_part_lacks_the_ranges_that_its_node_has_gained_but_not_those_that_it_has_kept_or_given_up(string keyspace) =>
+        Run(new() { Configure = Hurried.Members }, (script, _) =>
+        {
+            CreateTable(script, Replication.Three);
+            var (first, fewer, last) = (script.Cluster.Newest, ChangeCopies(script, keyspace, 2), ChangeCopies(script, keyspace, 3));
+
+            Assert.DoesNotContain(first.Nodes.Keys, node => BackupPlacement.ChangedFor(node, first, fewer).Any());
+            Assert.Contains(first.Nodes.Keys, node => BackupPlacement.ChangedFor(node, fewer, last).Any());
+        });
+
+    [Fact]
+    public void A_backup_is_incomplete_if_a_range_moves_to_nodes_whose_parts_are_done_and_its_first_node_dies()
+    {
+        var backups = WithSlowCheckpoints(static number => number == 3 ? 4 * Late : TimeSpan.Zero);
+        Run(new() { Backups = backups, Configure = Hurried.Members }, static (script, _) =>
+        {
+            CreateTable(script, new Replication(1));
+
+            var manifest = BackUp(script, () =>
+            {
+                script.Wait(5);
+                ChangeCopies(script, "g", 3);
+                script.Cluster.Nodes[2].Crash(silent: false);
+            });
+
+            Assert.False(manifest.Complete);
+        });
+    }
+
+    [Fact]
+    public void A_part_fails_if_its_checkpoint_outlasts_the_pause_of_the_sweeps()
+    {
+        var backups = WithSlowCheckpoints(static number => TimeSpan.FromSeconds(number == 3 ? 70 : 0));
+        Run(new() { Backups = backups }, static (script, _) => Assert.Equal(2, BackUp(script, () => script.Wait(60)).Parts.Count));
+    }
 
     [Fact]
     public void A_backup_during_which_a_table_is_brought_back_fails() => Run(new(), static (script, _) =>
@@ -135,6 +179,15 @@ public sealed class ChangingMemberTests
             "CREATE TABLE g.t (k bigint PRIMARY KEY)");
         WriteRows(script);
         script.Wait(5);
+    }
+
+    /// <summary>Changes the replication factor, and returns the metadata once all ranges have moved.</summary>
+    private static ClusterMetadata ChangeCopies(Script script, string keyspace, int copies)
+    {
+        script.Must($"ALTER KEYSPACE {keyspace} WITH replication = {new Replication(copies)}");
+        script.Await(() => script.Cluster.Newest is var metadata && PlacedRange.AllOf(metadata, metadata.Keyspaces[keyspace])
+            .All(range => range.ToCome is null && range.Present.Count == copies));
+        return script.Cluster.Newest;
     }
 
     /// <summary>Makes the backup "one", and takes the steps a second after it has begun.</summary>
