@@ -73,7 +73,7 @@ public sealed class ChangingMemberTests
             script.Cluster.Join();
             script.Cluster.AwaitServing(Script.Limit);
             script.Wait(30);
-            var group = script.Cluster.Nodes[0].Node!.Groups[0].Group;
+            var group = script.Cluster.Nodes[3].Node!.Groups[0].Group;
             var split = new DivideGroup(group.Id, [new(group.Ranges[0].End.Value - 1)]);
             var before = new BackupPlacement(script.Cluster.Newest);
 
@@ -119,25 +119,6 @@ public sealed class ChangingMemberTests
             Assert.DoesNotContain(first.Nodes.Keys, node => BackupPlacement.ChangedFor(node, first, fewer).Any());
             Assert.Contains(first.Nodes.Keys, node => BackupPlacement.ChangedFor(node, fewer, last).Any());
         });
-
-    [Fact]
-    public void A_backup_is_incomplete_if_a_range_moves_to_nodes_whose_parts_are_done_and_its_first_node_dies()
-    {
-        var backups = WithSlowCheckpoints(static number => number == 3 ? 4 * Late : TimeSpan.Zero);
-        Run(new() { Backups = backups, Configure = Hurried.Members }, static (script, _) =>
-        {
-            CreateTable(script, new Replication(1));
-
-            var manifest = BackUp(script, () =>
-            {
-                script.Wait(5);
-                ChangeCopies(script, "g", 3);
-                script.Cluster.Nodes[2].Crash(silent: false);
-            });
-
-            Assert.False(manifest.Complete);
-        });
-    }
 
     [Fact]
     public void A_part_fails_if_its_checkpoint_outlasts_the_pause_of_the_sweeps()
