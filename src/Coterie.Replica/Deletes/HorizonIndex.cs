@@ -290,8 +290,8 @@ public sealed class HorizonIndex
     }
 
     /// <summary>
-    /// Records that the last loss concerns no later table, as soon as that is known. A restart forgets the snapshot, and the node may learn
-    /// of new tables before it builds another.
+    /// Once this node has recovered all its lost writes, stores that tables created from now on are not affected by that loss. If this
+    /// waited for the next schema change, a node that was down during that change would treat the new table as lost too.
     /// </summary>
     private void SpareNewTablesIfComplete()
     {
