@@ -25,13 +25,10 @@ using Coterie.Model.Threading;
 using Coterie.Node;
 using Coterie.Node.Runtime;
 using Coterie.Replica.Stores;
-using Coterie.Server;
 using Coterie.Server.Access;
-using Coterie.Server.Cql.Connections;
 using Coterie.Storage;
 using Coterie.Storage.Memory;
 using Coterie.Storage.Rocks;
-using Coterie.Storage.Writer;
 using Microsoft.Extensions.Logging;
 
 namespace Coterie.Host.Start;
@@ -91,7 +88,7 @@ internal sealed partial class RunningNode : IAsyncDisposable
         }
 
         _peers = new KnownPeers(directory.PeersPath, options, _log);
-        var nodeOptions = Translate(_peers.Options(), descriptors);
+        var nodeOptions = NodeSettings.Of(_peers.Options(), descriptors);
         _mark = new SyncMarkFile(directory.SyncMarkPath, options.BootIdFile);
         var mayHaveLostWrites = _mark.Begin(options.Sync);
         var files = rig?.Disk is not null ? null : RocksEngine.Open(
@@ -471,41 +468,4 @@ internal sealed partial class RunningNode : IAsyncDisposable
     private partial void LogStopNotNoted(string reason);
 
     private bool IsFar(IPEndPoint peer) => _node.Metadata is var known && known.MemberAt(peer) is { } id && known.AreFarApart(_node.Id, id);
-
-    private static NodeOptions Translate(HostOptions options, DescriptorBudget descriptors) => new()
-    {
-        ClusterName = options.ClusterName,
-        PeerAddress = options.PeerAddress,
-        CqlAddress = options.CqlAddress,
-        AdminAddress = options.AdminAddress,
-        Name = options.Name,
-        Backups = options.Backups,
-        PeerListening = options.PeerListening,
-        InitialNodes = [.. options.InitialNames.Select(static name => name.ToEndPoint())],
-        FurtherNodes = [.. options.FurtherNames.Select(static name => name.ToEndPoint())],
-        Joins = options.Joins,
-        Replaces = options.Replaces,
-        Beside = options.Beside,
-        FormsNewCluster = options.FormNewCluster,
-        ServesAlone = options.ServesAlone,
-        AcceptsOldDisk = options.AcceptsOldDisk,
-        NeedsLogin = options.NeedsLogin,
-        Datacenter = options.Datacenter,
-        Rack = options.Rack,
-        Timeouts = new RequestTimeouts { Write = options.WriteTimeout, Read = options.ReadTimeout, Range = options.RangeTimeout },
-        Listener = new ListenerOptions { DrainTimeout = options.DrainTimeout, ConnectionsMax = descriptors.CqlConnections },
-        Writer = new StorageWriterOptions { Sync = options.Sync, SyncInterval = options.SyncInterval },
-        SlowAfter = options.SlowAfter,
-        RowCacheBytes = options.RowCacheBytes,
-        Hints = options.Hints,
-        Drops = options.Drops,
-        Transport = new() { IncomingMax = descriptors.IncomingPeers, CompressesBetweenDatacenters = options.CompressesBetweenDatacenters },
-        Repair = options.Repair,
-        Trees = options.Trees,
-        Leaves = new() { LeavesMax = CacheSizes.LeavesBeside(options.BlockCacheBytes) },
-        Groups = new() { HeldLogBytesMax = options.BlockCacheBytes },
-        Outliers = options.Outliers,
-        Formats = options.Formats,
-        DynamoMode = options.Dynamo?.Mode ?? default,
-    };
 }
