@@ -17,14 +17,10 @@ internal sealed class RestoredSchema(
     /// </summary>
     public Guid? PreparedTable { get; init; }
 
-    /// <summary>Commits an entry without an effect, so that this node's metadata has all that an interrupted restore has done.</summary>
-    /// <remarks>
-    /// Reading from the voters is not enough: they may have accepted that restore's last change, which the next proposal would complete.
-    /// No keyspace has an empty name, and every format level can store this entry.
-    /// </remarks>
+    /// <summary>Makes sure that this node's metadata has all that an interrupted restore has done.</summary>
     /// <exception cref="BackupException">The schema cannot be changed now.</exception>
     public static Task DecideEarlierChangesAsync(IMetadataChanger changer, CancellationToken cancellationToken) =>
-        ProposeAsync(changer, new AlterKeyspace("", IfExists: true, null, null, null), cancellationToken);
+        ResultOfAsync(changer.DecideEarlierChangesAsync(cancellationToken));
 
     /// <summary>Creates the step's target table, and returns its schema in the cluster.</summary>
     /// <exception cref="BackupException">The cluster rejected a change.</exception>
@@ -143,7 +139,7 @@ internal sealed class RestoredSchema(
 
         while (Companions.StartHistory(table, Current(step), time.GetUtcNow()) is { } change)
         {
-            var (outcome, unconfirmed) = await ProposeAsync(changer, change, cancellationToken);
+            var (outcome, unconfirmed) = await ResultOfAsync(changer.ChangeAsync(change, cancellationToken));
             if (outcome.Refusal != ChangeRefusal.None)
             {
                 note($"{name} is restored without its {history}: {outcome.Message}");
@@ -198,22 +194,21 @@ internal sealed class RestoredSchema(
     /// <summary>Applies a metadata change, or throws if it is rejected. Returns the warning about nodes that have missed it.</summary>
     private async Task<string?> ChangeAsync(MetadataChange change, CancellationToken cancellationToken)
     {
-        var (outcome, warning) = await ProposeAsync(changer, change, cancellationToken);
+        var (outcome, warning) = await ResultOfAsync(changer.ChangeAsync(change, cancellationToken));
         return outcome.Refusal == ChangeRefusal.None ? warning : throw new TableRestoreException(outcome.Message);
     }
 
     /// <summary>Applies a metadata change. Returns the reason if it is rejected, or null on success.</summary>
     private async Task<string?> RefusalAsync(MetadataChange change, CancellationToken cancellationToken) =>
-        (await ProposeAsync(changer, change, cancellationToken)).Outcome is { Refusal: not ChangeRefusal.None } refused
+        (await ResultOfAsync(changer.ChangeAsync(change, cancellationToken))).Outcome is { Refusal: not ChangeRefusal.None } refused
             ? refused.Message
             : null;
 
-    private static async Task<ChangeResult> ProposeAsync(
-        IMetadataChanger changer, MetadataChange change, CancellationToken cancellationToken)
+    private static async Task<ChangeResult> ResultOfAsync(Task<ChangeResult> proposal)
     {
         try
         {
-            return await changer.ChangeAsync(change, cancellationToken);
+            return await proposal;
         }
         catch (MetadataUnavailableException unavailable)
         {

@@ -20,6 +20,15 @@ public interface IMetadataChanger
     /// </summary>
     /// <exception cref="MetadataUnavailableException">No majority of voters answered in time. The change may still be decided later.</exception>
     Task<ChangeResult> ChangeAsync(MetadataChange change, CancellationToken cancellationToken);
+
+    /// <summary>Commits an entry without an effect, so that this node's metadata has every change that was proposed earlier.</summary>
+    /// <remarks>
+    /// A command that resumes an interrupted one calls this before it plans. Reading from the voters is not enough: they may have accepted
+    /// a change that only the next proposal would complete. No keyspace has an empty name, and every format level can store this entry.
+    /// </remarks>
+    /// <exception cref="MetadataUnavailableException">No majority of voters answered in time.</exception>
+    Task<ChangeResult> DecideEarlierChangesAsync(CancellationToken cancellationToken) =>
+        ChangeAsync(new AlterKeyspace("", IfExists: true, null, null, null), cancellationToken);
 }
 
 /// <summary>The outcome of a metadata change, with a warning for the client if some nodes have not applied it yet.</summary>
