@@ -120,6 +120,27 @@ public sealed class ChangingMemberTests
             Assert.Contains(first.Nodes.Keys, node => BackupPlacement.ChangedFor(node, fewer, last).Any());
         });
 
+    /// <summary>The coordinator does not know when each checkpoint was made, so the node may have deleted the rows before it.</summary>
+    [Fact]
+    public void A_finished_part_does_not_count_for_a_range_that_its_node_gives_up_during_the_backup()
+    {
+        var backups = WithSlowCheckpoints(static _ => TimeSpan.Zero);
+        var bucket = backups.Bucket;
+
+        // The uploads slow down after the first, so that the ranges move between the checkpoints and the end of the backup.
+        bucket.Written = _ => bucket.HangChance = bucket.KeysBelow(".files/").Count > 0 ? 1 : 0;
+        Run(new() { Backups = backups, Configure = Hurried.Members }, (script, _) =>
+        {
+            var manifest = BackUp(script, () =>
+            {
+                ChangeCopies(script, "s", 1);
+                (bucket.Written, bucket.HangChance) = (null, 0);
+            });
+
+            Assert.Equal((false, 3), (manifest.Complete, manifest.Parts.Count));
+        });
+    }
+
     [Fact]
     public void A_part_fails_if_its_checkpoint_outlasts_the_pause_of_the_sweeps()
     {

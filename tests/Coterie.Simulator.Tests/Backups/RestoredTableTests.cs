@@ -151,9 +151,7 @@ public sealed class RestoredTableTests
         Run(new() { Nodes = 1, NeedsLogin = true }, (script, _) =>
         {
             var node = script.Cluster.Nodes[0];
-            var promotion = new AlterRole("client", new RoleSettings(null, IsSuperuser: true, null, script.Now), IfExists: false);
-            script.Cluster.Simulation.Run(
-                node.Machine.Process!, () => node.Node!.MetadataChanger!.ChangeAsync(promotion, default), Script.Limit);
+            MakeClientSuperuser(script);
             script.Must("CREATE ROLE reader", $"GRANT SELECT ON {resource} TO reader");
             script.MustBackUp("one");
             script.Must($"DROP {resource}");
@@ -167,16 +165,42 @@ public sealed class RestoredTableTests
             Assert.Single(script.Cluster.Newest.Roles["reader"].Grants);
         });
 
+    [Fact]
+    public void A_permission_that_is_granted_on_an_unfinished_table_is_kept() =>
+        Run(new() { Nodes = 1, NeedsLogin = true }, static (script, bucket) =>
+        {
+            MakeClientSuperuser(script);
+            var damaged = BreakOff(script, bucket);
+            script.Must("CREATE ROLE reader", "GRANT SELECT ON TABLE s.t TO reader");
+            FlipLastBit(bucket, damaged);
+
+            Assert.Null(script.Cluster.Nodes[0].Restore(FromOne with { Tables = ["s.t"] }).Failure);
+
+            Assert.Single(script.Cluster.Newest.Roles["reader"].Grants);
+        });
+
+    private static void MakeClientSuperuser(Script script)
+    {
+        var node = script.Cluster.Nodes[0];
+        var promotion = new AlterRole("client", new RoleSettings(null, IsSuperuser: true, null, script.Now), IfExists: false);
+        script.Cluster.Simulation.Run(
+            node.Machine.Process!, () => node.Node!.MetadataChanger!.ChangeAsync(promotion, default), Script.Limit);
+    }
+
+    private static void FlipLastBit(SimulatedBucket bucket, List<string> keys) => keys.ForEach(key => bucket.Objects[key].Content[^1] ^= 1);
+
     /// <summary>Runs a restore of <c>s.t</c> and <c>s.z</c> that fails, because all files of <c>s.t</c> are damaged.</summary>
-    private static void BreakOff(Script script, SimulatedBucket bucket)
+    /// <returns>The keys of the damaged files.</returns>
+    private static List<string> BreakOff(Script script, SimulatedBucket bucket)
     {
         script.Wait(5);
         script.MustBackUp("before");
         var files = bucket.KeysBelow(".files/");
         script.Must("CREATE TABLE s.z (k bigint PRIMARY KEY)", "INSERT INTO s.z (k) VALUES (7)");
         script.MustBackUp("one");
-        files.ForEach(key => bucket.Objects[key].Content[^1] ^= 1);
+        FlipLastBit(bucket, files);
         script.Must("DROP KEYSPACE s");
         Assert.Contains("s.t", script.Cluster.Nodes[0].Restore(FromOne).Failure, StringComparison.Ordinal);
+        return files;
     }
 }
