@@ -187,7 +187,8 @@ public sealed class SimulatedNode
                 _rest = (metadata, metadata.Nodes.ContainsKey(node.Id) && HasNoMove(metadata));
             }
 
-            return _rest.IsAtRest;
+            // A node that has started in another rack proposes that only a moment later, and then ranges move.
+            return _rest.IsAtRest && metadata.Nodes[node.Id].Rack == Rack;
         }
     }
 
