@@ -51,6 +51,7 @@ def test_nodes_are_replaced_one_by_one_and_back_and_no_request_fails(connect, ve
                 load.check_everything_acknowledged_is_there(connect(node.address).connect())
         if level < NEWEST_LEVEL:
             the_version_before_is_refused(cluster, released, level, connect, load)
+            the_version_before_runs_on_the_automatic_snapshots(cluster, released, level, connect)
 
 
 def program_of(version):
@@ -96,6 +97,32 @@ def the_version_before_is_refused(cluster, released, level, connect, load):
     assert refused.returncode != 0 and f"has the format level {NEWEST_LEVEL}, and this program reads none above {level}" in refused.stderr, refused.stderr
     node.start()
     load.check_everything_acknowledged_is_there(connect(node.address).connect())
+
+
+def the_version_before_runs_on_the_automatic_snapshots(cluster, released, level, connect):
+    """Follows docs/guide/upgrade/roll-back.md."""
+    session = connect(cluster.contact).connect()
+    agreed = count_agreed(session)
+    session.execute(SimpleStatement("DELETE FROM kept.documents WHERE key = 0", consistency_level=ConsistencyLevel.QUORUM))
+    session.execute("INSERT INTO agreed.writes (id) VALUES (now())")
+    session.cluster.shutdown()
+    for node in cluster.nodes:
+        node.stop()
+    for node in cluster.nodes:
+        [snapshot] = node.directory.glob(f"**/snapshots/before-format-{NEWEST_LEVEL}")
+        store = snapshot.parents[1] / "store"
+        store.rename(store.with_name("store.given-up"))
+        snapshot.rename(store)
+        node.program = released
+        node.begin_start()
+    wait_until(lambda: all(node.is_serving() for node in cluster.nodes) and see_all_alive(cluster), 120, "the nodes do not serve again")
+    cluster.nodes[0].run("repair")
+
+    assert all(format_of(cluster, node)["level"] == level for node in cluster.nodes)
+    session = connect(cluster.contact).connect()
+    every_node_reads_the_documents(session)
+    assert count_agreed(session) == agreed
+    members_of_both_versions_agree(session)
 
 
 def replace_one_by_one(cluster, program, load):
