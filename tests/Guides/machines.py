@@ -101,6 +101,8 @@ class Machine:
                     {"stop": self.stop, "start": lambda: start(self), "restart": self.restart}[action]()
                 case ["coterie", "start" | "replace", *_] as words:
                     self.begin(*words[1:])
+                case [*variables, "coterie" | "./coterie", "dev"]:
+                    self.begin("dev", "--address", self.address, variables=dict(one.split("=") for one in variables))
                 case words:
                     done = self._run(command, words, answer, folder or self.folder)
                     output += done.stdout
@@ -125,11 +127,11 @@ class Machine:
     def members(self) -> list[dict]:
         return json.loads(self.type("coterie ring --json"))["nodes"]
 
-    def begin(self, *arguments: str) -> None:
+    def begin(self, *arguments: str, variables: dict[str, str] | None = None) -> None:
         with open(self.folder / "log", "a") as log:
             self.process = subprocess.Popen(
                 [COTERIE, *(arguments or ("start", "--config", "coterie.json")), "--exit-with-parent"],
-                cwd=self.folder, stdin=subprocess.PIPE, stdout=log, stderr=log)
+                cwd=self.folder, env=os.environ | (variables or {}), stdin=subprocess.PIPE, stdout=log, stderr=log)
 
     def wait_until_ready(self) -> None:
         def is_ready() -> bool:

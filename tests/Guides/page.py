@@ -15,13 +15,14 @@ TOLD = re.compile(r"\b[Rr]un `(coterie [^`]+)`")
 
 
 class Page:
-    """A page, or only its section with the given heading."""
+    """A page, or only its section with the given heading. An empty heading stands for the text before the first section."""
 
     def __init__(self, path: pathlib.Path, section: str | None = None):
         self.path = path
         self._text = path.read_text()
+        introduction, *sections = self._text.split("\n## ")
         if section is not None:
-            [self._text] = [text for text in self._text.split("\n## ") if text.startswith(section + "\n")]
+            [self._text] = [text for text in sections if text.startswith(section + "\n")] if section else [introduction]
         in_blocks = list(self._steps())
         self.untaken = in_blocks + [command for command in TOLD.findall(self._text) if command not in in_blocks]
 

@@ -1,11 +1,11 @@
-"""The procedures for lost disks, old disks and snapshots."""
+"""The procedures for lost disks and for snapshots."""
 
 import shutil
 
 import pytest
 import shop
 from machines import start, until
-from shop import NO_REPAIRS, ORDERS, RARE_REPAIRS
+from shop import NO_REPAIRS, ORDERS
 
 pytestmark = pytest.mark.long
 
@@ -154,50 +154,6 @@ def test_putting_back_a_store_that_was_set_aside(site, page):
         machine.wait_until_ready()
     shop.settle(one, 3)
     assert shop.ids_of_sole_survivor(others[0], [one, others[1]]) == ORDERS
-
-
-@pytest.mark.follows("guide/repair/old-disk.md")
-def test_choosing_the_data_of_an_old_disk(site, page):
-    page.leave("A store that missed a rollback")
-    one, two = site.cluster(2, **NO_REPAIRS)
-    shop.create(one, "'dc1': 2")
-    shop.lose([two], one)
-    shop.insert(two, {200}, level="ONE")
-    two.stop()
-    snapshot = two.copy_volume()
-
-    def return_on_snapshot():
-        two.stop()
-        two.restore_volume(snapshot)
-        two.begin()
-        page.says("The node waits for your decision")
-        shop.await_finding(one, "old-disk")
-
-    start(one, two)
-    shop.settle(one, 2)
-    shop.insert(one, {100})
-    # A peer records the position of a node's store at the latest when that node starts.
-    two.restart()
-    return_on_snapshot()
-
-    # A refill needs comparisons. Until now, they would have spread the snapshot's own row.
-    for machine in (one, two):
-        machine.configure(**RARE_REPAIRS)
-    one.stop()
-    one.begin()
-    page.says("You lose the rows, hints and batches that only this node had, even acknowledged ones.")
-    for part in ("systemctl stop", "mv ", "systemctl start"):
-        two.type(page.step(part))
-    assert shop.ids_without(two, [one]) == ORDERS | {100}
-
-    shop.settle(one, 2)
-    return_on_snapshot()
-    page.says("Keeping this node's rows too")
-    for part in ("systemctl stop", "--AcceptOldDisk"):
-        two.type(page.step(part))
-    two.wait_until_ready()
-    shop.settle(one, 2)
-    assert shop.ids(two) == ORDERS | {100, 200}
 
 
 @pytest.mark.follows("guide/upgrade/snapshots.md")

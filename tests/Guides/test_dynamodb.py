@@ -94,3 +94,17 @@ def test_giving_copies_to_the_nodes_of_a_growing_cluster(site, page):
     until("all copies are made", lambda: one.tries("coterie status --can-stop"))
     shop.lose([three], one, two)
     assert [three.rows(f"SELECT id FROM {table}", "ONE") for table in tables] == [[{"id": "ann"}]] * 2
+
+
+@pytest.mark.follows("configuration/dynamodb-settings.md")
+def test_accepting_unsupported_settings_for_development(site, page):
+    one = site.machine("10.0.0.1")
+    one.type(page.step("coterie dev"))
+    one.wait_until_ready()
+    shop.settle(one, 3)
+
+    page.says("reported with the key `alias/aws/dynamodb`")
+    client = shop.dynamodb(one)
+    shop.create_items(client, "carts", SSESpecification={"Enabled": True})
+    assert client.describe_table(TableName="carts")["Table"]["SSEDescription"]["KMSMasterKeyArn"].endswith("alias/aws/dynamodb")
+    one.stop()

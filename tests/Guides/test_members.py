@@ -158,6 +158,8 @@ def test_giving_conflicting_commands(site, page):
     four.type("coterie leave --no-wait")
     shop.lose(three, four)
     one.type("coterie remove 10.0.0.4:9042 --yes --no-wait")
+    page.says("**`leave --cancel`** is refused, because any data that only this node had is already written off.")
+    assert "removed for good" in one.type("coterie leave --cancel 10.0.0.4:9042", status=1)
 
     page.says("No conflict between them loses data, and there is always a way forward.")
     for machine in three:
@@ -281,25 +283,18 @@ def test_changing_the_address_of_a_node(site, page):
     assert shop.ids_of_sole_survivor(moved, [one, two]) == ORDERS
 
 
-@pytest.mark.follows("guide/large-machines/operate.md")
-def test_operating_a_machine_with_several_nodes(site, page):
-    one, two, three = site.cluster(3, each=lambda number: {"Nodes": 4 if number == 1 else 2})
-    shop.settle(one, 8)
-    shop.create(one)
-    until("the machine can be stopped", lambda: two.tries("coterie status --can-stop"))
-    two.type(page.step("systemctl restart"))
+@pytest.mark.follows("configuration/addresses.md", "Changing addresses")
+def test_changing_the_addresses_of_a_whole_cluster(site, page):
+    machines = site.cluster(3)
+    shop.create(machines[0])
+    for machine in machines:
+        machine.stop()
 
-    page.says("If `Nodes` is lowered while a directory still belongs to a member, the service refuses to start")
-    one.configure(Nodes=3)
-    assert "node4 belongs to a member" in one.type("coterie check-config coterie.json", status=78)
-    one.type(page.step("coterie leave"))
-    until("the configuration is valid", lambda: one.tries("coterie check-config coterie.json"))
-    shop.settle(one, 7)
-
-    shop.lose([one, two], three)
-    new = site.machine("10.0.0.4", Nodes=2)
-    names = {"DEAD1,DEAD2,…": "10.0.0.3:9042,10.0.0.3:9043", "FILE": "coterie.json", "PEER": "10.0.0.1:7000"}
-    new.type(" ".join(names.get(word, word) for word in page.step("coterie replace").split()))
-    new.wait_until_ready()
-    shop.settle(one, 7)
-    assert shop.ids_of_sole_survivor(new, [one, two]) == ORDERS
+    page.says("`InitialNodes` must then list the new addresses on every node")
+    addresses = [f"10.0.1.{number}" for number in (1, 2, 3)]
+    moved = [site.machine(address, InitialNodes=[f"{one}:7000" for one in addresses]) for address in addresses]
+    for old, new in zip(machines, moved):
+        shutil.move(old.data, new.data)
+    start(*moved)
+    shop.settle(moved[0], 3)
+    assert shop.ids(moved[0]) == ORDERS

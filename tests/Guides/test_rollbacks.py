@@ -52,7 +52,7 @@ def test_rolling_back_a_cluster_and_undoing_that(site, page):
         shop.settle(one, 3)
         one.type(page.step("coterie repair"))
 
-    replace_stores(page.step("mv store"), page.step("mv snapshots").replace("before-format-1", "before-change"))
+    replace_stores(page.step("mv store"), page.step("mv snapshots").replace("before-format-12", "before-change"))
     page.says("**Everything written after the snapshot is lost**, acknowledged or not: rows, deletes and tables.")
     assert shop.ids(one) == ORDERS
     assert not one.tries("SELECT * FROM shop.later")
@@ -127,3 +127,26 @@ def test_returning_to_the_store_that_missed_a_mistaken_rollback(site, page):
     declare(machines, page.step("coterie declare-rollback"))
     await_rows(missed, ORDERS | {100})
     assert shop.ids_of_sole_survivor(two, [one, missed]) == ORDERS | {100}
+
+
+@pytest.mark.follows("guide/upgrade/roll-back.md", "")
+def test_rolling_back_while_a_node_lacks_the_snapshot(site, page):
+    machines = site.cluster(3)
+    *others, lacking = machines
+    shop.create(lacking)
+    lacking.type("coterie snapshot --name before-change")
+    shutil.rmtree(lacking.data / "snapshots")
+    shop.insert(lacking, {100})
+
+    page.says("If a node lacks the snapshot, skip the second line of step 3.")
+    stop(machines)
+    give_up, restore = page.step("mv store"), page.step("mv snapshots").replace("before-format-12", "before-change")
+    lacking.type(give_up, folder=lacking.data)
+    for machine in others:
+        machine.type(f"{give_up} && {restore}", folder=machine.data)
+    start(*machines)
+    shop.settle(lacking, 3)
+    assert shop.ids_of_sole_survivor(lacking, others) == ORDERS
+
+    for part in ("coterie repair", "coterie declare-rollback"):
+        page.skip(part, because="test_rolling_back_a_cluster_and_undoing_that runs it")

@@ -95,6 +95,11 @@ def test_creating_and_revoking_an_access_key(site, page):
     with pytest.raises(ClientError, match="UnrecognizedClientException"):
         app.list_tables()
 
+    page.says("revoke all keys, restart the nodes with a new file, and create new keys")
+    one.type("mv key-file key-file.lost && coterie access-key key-file /etc/coterie/key-file")
+    one.restart()
+    assert shop.dynamodb(one, *key_of_app(one)).list_tables()["TableNames"] == []
+
 
 @pytest.mark.follows("security/dynamodb-permissions.md")
 def test_letting_a_role_create_tables(site, page):

@@ -78,16 +78,22 @@ def test_restoring_tables(site, page):
 @pytest.mark.long
 @pytest.mark.follows("guide/backups/lost-cluster.md")
 def test_recovering_a_lost_cluster(site, page):
-    old = with_orders(site, 2)
-    old[0].type("coterie role create root --data /var/lib/coterie", answer="a secret\n")
-    old[0].type("coterie backup")
+    old, _ = site.cluster(2, Backup=BUCKET, Authentication={"Enabled": True})
+    shop.create_root(old)
+    shop.create(old, "'dc1': 2")
+    old.type("CREATE ROLE app WITH PASSWORD = 'for app' AND LOGIN = true; GRANT SELECT ON shop.orders TO app")
+    old.type("coterie backup --user root", answer="a secret\n")
     site.close()
 
     page.says("Start a new cluster of any size")
-    [new] = site.cluster(1, first=5)
-    new.type(page.step("coterie restore"))
+    [new] = site.cluster(1, first=5, Authentication={"Enabled": True})
+    shop.create_root(new)
+    new.type(page.step("coterie restore") + " --user root", answer="a secret\n")
+
+    page.says("They log in as before.")
+    new.log_in("app", "for app")
     assert shop.ids(new) == ORDERS
-    assert {"role": "root"} in new.rows("SELECT role FROM system_auth.roles", "ONE")
+    assert "Unauthorized" in new.type("INSERT INTO shop.orders (id) VALUES (100)", status=1)
 
 
 @pytest.mark.long

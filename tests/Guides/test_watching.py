@@ -111,3 +111,15 @@ def test_calculating_stale_reads(site, page):
     output = site.machine("10.0.0.1").type(page.step("quorum --n"))
     page.says("is 0.44 in both")
     assert float(re.search(r"seen at once by ([\d.]+) %", output)[1]) == pytest.approx(44, abs=1)
+
+
+@pytest.mark.follows("guide/console.md")
+def test_opening_the_console_of_a_development_cluster(site, page):
+    one = site.machine("10.0.0.1")
+    one.type(page.step("coterie dev"))
+
+    page.says("open http://127.0.0.1:9080")
+    fetch = site.localize("curl --fail --silent --location http://127.0.0.1:9080")
+    until("the console answers", lambda: one.tries(fetch))
+    assert "Skip to content" in one.type(fetch)
+    one.stop()

@@ -40,6 +40,16 @@ public sealed class ReleasedClientTests(SharedCluster shared)
         Assert.Equal("4", await Application.ProcessAsync(connection, 4));
         await RunAsync(Insert(5));
         Assert.Equal("5", await released(connection, 5));
+
+        // A lease table of the released client records names once it has the column that the manual gives.
+        await RunAsync("DROP TABLE shared.released_leases");
+        Assert.Equal("4 5", await released(connection, 5));
+        await RunAsync("ALTER TABLE shared.released_leases ADD table_name text STATIC", Insert(6));
+        Assert.Equal("6", await Application.ProcessAsync(connection, 6));
+        await using var db = new CoterieClient(connection);
+        var names = await db.QueryAsync<string>($"SELECT table_name FROM shared.released_leases")
+            .ToListAsync(TestContext.Current.CancellationToken);
+        Assert.Equal(["shared.released"], names.Distinct());
     }
 
     private static string Insert(int key) => $"INSERT INTO shared.released (k) VALUES ({key})";
