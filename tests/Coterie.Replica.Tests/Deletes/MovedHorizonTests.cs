@@ -84,6 +84,7 @@ public sealed class MovedHorizonTests
         // These exchanges count although the node has only just started, since it has acknowledged no write in the range.
         await _replica.ExchangeAsync(Own.Value, Second, Third);
         Assert.Equal((ReplyStatus.Ok, (3, 2)), (Index.AnswersReads(Table, Own), Index.Receiving()));
+        Assert.Equal(2, Index.IncompleteGroupsOf(Table).Count());
 
         _replica.Step(RingMove.Join);
         Assert.Equal((ReplyStatus.Ok, (3, 3)), (Index.AnswersReads(Table, Own), Index.Receiving()));
