@@ -122,15 +122,11 @@ public sealed class ChangingMemberTests
 
     /// <summary>The coordinator does not know when each checkpoint was made, so the node may have deleted the rows before it.</summary>
     [Fact]
-    public void A_finished_part_does_not_count_for_a_range_that_its_node_gives_up_during_the_backup()
-    {
-        var backups = WithSlowCheckpoints(static _ => TimeSpan.Zero);
-        var bucket = backups.Bucket;
-
-        // The uploads slow down after the first, so that the ranges move between the checkpoints and the end of the backup.
-        bucket.Written = _ => bucket.HangChance = bucket.KeysBelow(".files/").Count > 0 ? 1 : 0;
-        Run(new() { Backups = backups, Configure = Hurried.Members }, (script, _) =>
+    public void A_finished_part_does_not_count_for_a_range_that_its_node_gives_up_during_the_backup() =>
+        Run(new() { Backups = WithSlowCheckpoints(static _ => TimeSpan.Zero), Configure = Hurried.Members }, static (script, bucket) =>
         {
+            // The uploads slow down after the first, so that the ranges move between the checkpoints and the end of the backup.
+            bucket.Written = _ => bucket.HangChance = bucket.KeysBelow(".files/").Count > 0 ? 1 : 0;
             var manifest = BackUp(script, () =>
             {
                 ChangeCopies(script, "s", 1);
@@ -139,7 +135,6 @@ public sealed class ChangingMemberTests
 
             Assert.Equal((false, 3), (manifest.Complete, manifest.Parts.Count));
         });
-    }
 
     [Fact]
     public void A_part_fails_if_its_checkpoint_outlasts_the_pause_of_the_sweeps()
