@@ -35,6 +35,9 @@ public sealed class TracedRequestTests
         await using var cluster = await TestCluster.StartAsync(nodes: 3);
         await using var client = await cluster.ConnectAsync();
         await CreateAsync(client);
+
+        // Otherwise a slow replica on a busy machine causes a request to the third.
+        await client.QueryAsync("ALTER TABLE kept.t WITH speculative_retry = 'NONE'");
         var id = await TraceAsync(client, "SELECT v FROM kept.t WHERE id = 1");
         for (var node = 0; node < 3; node++)
         {
