@@ -69,6 +69,11 @@ def start(*machines: "Machine") -> None:
         machine.wait_until_ready()
 
 
+def stop(*machines: "Machine") -> None:
+    for machine in machines:
+        machine.stop()
+
+
 class Machine:
     def __init__(self, site: Site, address: str, settings: dict):
         self.address = site.localize(address)

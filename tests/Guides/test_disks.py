@@ -4,7 +4,7 @@ import shutil
 
 import pytest
 import shop
-from machines import start, until
+from machines import start, stop, until
 from shop import NO_REPAIRS, ORDERS
 
 pytestmark = pytest.mark.long
@@ -114,8 +114,7 @@ def test_emptying_all_initial_nodes_while_the_survivor_is_away(site, page):
 def test_abandoning_the_data_of_all_nodes(site, page):
     machines = site.cluster(3)
     shop.create(machines[0])
-    for machine in machines:
-        machine.stop()
+    stop(*machines)
     for machine in machines:
         shutil.rmtree(machine.data / "store")
         machine.begin()
@@ -136,8 +135,7 @@ def test_putting_back_a_store_that_was_set_aside(site, page):
     machines = site.cluster(3)
     one, *others = machines
     shop.create(one)
-    for machine in machines:
-        machine.stop()
+    stop(*machines)
     for machine in machines:
         (machine.data / "store").rename(machine.data / "store.corrupt-1")
         machine.begin()

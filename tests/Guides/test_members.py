@@ -4,7 +4,7 @@ import shutil
 
 import pytest
 import shop
-from machines import start, until
+from machines import start, stop, until
 from shop import NO_REPAIRS, ORDERS, RARE_REPAIRS
 
 pytestmark = pytest.mark.long
@@ -287,8 +287,7 @@ def test_changing_the_address_of_a_node(site, page):
 def test_changing_the_addresses_of_a_whole_cluster(site, page):
     machines = site.cluster(3)
     shop.create(machines[0])
-    for machine in machines:
-        machine.stop()
+    stop(*machines)
 
     page.says("`InitialNodes` must then list the new addresses on every node")
     addresses = [f"10.0.1.{number}" for number in (1, 2, 3)]

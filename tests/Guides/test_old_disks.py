@@ -2,7 +2,7 @@
 
 import pytest
 import shop
-from machines import start, until
+from machines import start, stop, until
 from shop import NO_REPAIRS, ORDERS, RARE_REPAIRS
 
 pytestmark = pytest.mark.long
@@ -78,15 +78,13 @@ def test_choosing_between_stores_that_contradict_each_other(site, page):
     machines = site.cluster(3, **RARE_REPAIRS)
     one, two, other = machines
     shop.create(one)
-    for machine in machines:
-        machine.stop()
+    stop(*machines)
     snapshots = [machine.copy_volume() for machine in (one, two)]
     start(*machines)
     shop.settle(one, 3)
     one.type("CREATE TABLE shop.undone (id int PRIMARY KEY)")
     shop.insert(one, {100})
-    for machine in machines:
-        machine.stop()
+    stop(*machines)
 
     page.says("That follows from a rollback that was not recorded.")
     for machine, snapshot in zip((one, two), snapshots):

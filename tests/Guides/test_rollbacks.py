@@ -4,15 +4,10 @@ import shutil
 
 import pytest
 import shop
-from machines import start, until
+from machines import start, stop, until
 from shop import ORDERS
 
 pytestmark = pytest.mark.long
-
-
-def stop(machines):
-    for machine in machines:
-        machine.stop()
 
 
 def declare(machines, step):
@@ -44,7 +39,7 @@ def test_rolling_back_a_cluster_and_undoing_that(site, page):
     shop.insert(one, {100})
 
     def replace_stores(*steps):
-        stop(machines)
+        stop(*machines)
         for machine in machines:
             for step in steps:
                 machine.type(step, folder=machine.data)
@@ -72,13 +67,13 @@ def test_rolling_back_to_snapshots_of_volumes(site, page, restored):
     machines = site.cluster(3)
     one = machines[0]
     shop.create(one)
-    stop(machines)
+    stop(*machines)
     snapshots = [machine.copy_volume() for machine in machines[:restored]]
     start(*machines)
     shop.settle(one, 3)
     shop.insert(one, {100})
 
-    stop(machines)
+    stop(*machines)
     for machine, snapshot in zip(machines, snapshots):
         machine.restore_volume(snapshot)
     for machine in machines:
@@ -109,7 +104,7 @@ def test_returning_to_the_store_that_missed_a_mistaken_rollback(site, page):
     shop.create(one)
     one.type("coterie snapshot --name mistake")
     shop.insert(one, {100})
-    stop(machines)
+    stop(*machines)
     for machine in (one, two):
         machine.type("mv store store.given-up && mv snapshots/mistake store", folder=machine.data)
     start(one, two)
@@ -120,7 +115,7 @@ def test_returning_to_the_store_that_missed_a_mistaken_rollback(site, page):
     assert not missed.tries("SELECT id FROM shop.orders")
 
     page.says("Stop all nodes. On the others, put `store.given-up` back, or else move the store away.")
-    stop(machines)
+    stop(*machines)
     one.type("mv store store.mistaken && mv store.given-up store", folder=one.data)
     two.type("mv store store.mistaken", folder=two.data)
     start(*machines)
@@ -139,7 +134,7 @@ def test_rolling_back_while_a_node_lacks_the_snapshot(site, page):
     shop.insert(lacking, {100})
 
     page.says("If a node lacks the snapshot, skip the second line of step 3.")
-    stop(machines)
+    stop(*machines)
     give_up, restore = page.step("mv store"), page.step("mv snapshots").replace("before-format-12", "before-change")
     lacking.type(give_up, folder=lacking.data)
     for machine in others:
