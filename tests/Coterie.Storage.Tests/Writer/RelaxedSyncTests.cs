@@ -101,11 +101,7 @@ public sealed class RelaxedSyncTests : IAsyncDisposable
     public async Task A_final_sync_on_a_full_disk_is_a_failure()
     {
         await using var relaxed = new RelaxedWriter(SyncMode.None, _engine);
-        var write = new Write(10, area: StorageArea.Data);
-        Assert.True(relaxed.Writer.TryEnqueue(write));
-        await _engine.CommitBegunAsync();
-        _engine.End(null);
-        await write.Result;
+        await WriteUnsyncedAsync(relaxed.Writer);
         var stopped = relaxed.Writer.StopAsync();
         await _engine.CommitBegunAsync();
         _engine.End(new StorageFullException("no space"));
@@ -117,11 +113,7 @@ public sealed class RelaxedSyncTests : IAsyncDisposable
     public async Task Unsynced_writes_are_synced_when_the_writer_stops()
     {
         await using var relaxed = new RelaxedWriter(SyncMode.None, _engine);
-        var write = new Write(10, area: StorageArea.Data);
-        Assert.True(relaxed.Writer.TryEnqueue(write));
-        await _engine.CommitBegunAsync();
-        _engine.End(null);
-        await write.Result;
+        await WriteUnsyncedAsync(relaxed.Writer);
         var stopped = relaxed.Writer.StopAsync();
         await _engine.CommitBegunAsync();
         Assert.False(stopped.IsCompleted);
@@ -135,11 +127,7 @@ public sealed class RelaxedSyncTests : IAsyncDisposable
     public async Task A_failed_background_sync_stops_the_writer()
     {
         await using var relaxed = new RelaxedWriter(SyncMode.Periodic, _engine);
-        var write = new Write(10, area: StorageArea.Data);
-        Assert.True(relaxed.Writer.TryEnqueue(write));
-        await _engine.CommitBegunAsync();
-        _engine.End(null);
-        await write.Result;
+        await WriteUnsyncedAsync(relaxed.Writer);
         relaxed.Writer.RequestSync();
         await _engine.CommitBegunAsync();
         _engine.End(new StorageFailedException("fsync"));
@@ -175,6 +163,15 @@ public sealed class RelaxedSyncTests : IAsyncDisposable
         _engine.End(null);
         Assert.Equal(WriteResult.Full, await refused.Result);
         Assert.Equal((2, 1, 1), (relaxed.Writer.Counts.DurableWrites, relaxed.Writer.Counts.FullWrites, relaxed.Writer.Counts.Syncs));
+    }
+
+    private async Task WriteUnsyncedAsync(StorageWriter writer)
+    {
+        var write = new Write(10, area: StorageArea.Data);
+        Assert.True(writer.TryEnqueue(write));
+        await _engine.CommitBegunAsync();
+        _engine.End(null);
+        await write.Result;
     }
 
     /// <summary>A writer with a relaxed sync mode. Disposal completes all outstanding commits.</summary>
