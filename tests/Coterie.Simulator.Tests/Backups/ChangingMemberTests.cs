@@ -137,6 +137,25 @@ public sealed class ChangingMemberTests
         });
 
     [Fact]
+    public void A_backup_is_incomplete_if_a_range_moves_to_nodes_whose_parts_are_done_and_its_first_node_dies()
+    {
+        var backups = WithSlowCheckpoints(static number => number == 3 ? 4 * Late : TimeSpan.Zero);
+        Run(new() { Backups = backups, Configure = Hurried.Members }, static (script, _) =>
+        {
+            CreateTable(script, new Replication(1));
+
+            var manifest = BackUp(script, () =>
+            {
+                script.Wait(5);
+                ChangeCopies(script, "g", 3);
+                script.Cluster.Nodes[2].Crash(silent: false);
+            });
+
+            Assert.Equal((false, 2), (manifest.Complete, manifest.Parts.Count));
+        });
+    }
+
+    [Fact]
     public void A_part_fails_if_its_checkpoint_outlasts_the_pause_of_the_sweeps()
     {
         var backups = WithSlowCheckpoints(static number => TimeSpan.FromSeconds(number == 3 ? 70 : 0));
