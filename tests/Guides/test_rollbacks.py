@@ -76,20 +76,19 @@ def test_rolling_back_to_snapshots_of_volumes(site, page, restored):
     stop(*machines)
     for machine, snapshot in zip(machines, snapshots):
         machine.restore_volume(snapshot)
-    for machine in machines:
+    page.says("If you restore half of the nodes or fewer, **leave the others stopped in step 1**.")
+    for machine in machines[:restored]:
         machine.begin()
 
     step = page.step("coterie declare-rollback")
     if restored == 1:
-        page.says("Half of the nodes or fewer need `--minority`, and serve only once you have emptied the others.")
+        page.says("In step 2, name the restored nodes and add `--minority`. Then move the stores of the others away, and start them.")
         until("the node answers", lambda: one.tries("coterie status"))
         assert "--minority" in one.type(f"{step} 10.0.0.1 --yes", status=1)
         step += site.localize(" 10.0.0.1 --minority")
     declare(machines[:restored], step)
     for machine in machines[restored:]:
-        machine.stop()
         shutil.move(machine.data / "store", machine.data / "store.moved")
-    for machine in machines[restored:]:
         machine.begin()
 
     await_rows(one, ORDERS)

@@ -126,7 +126,7 @@ public static partial class NodeHost
                 continue;
             }
 
-            // After the first two failures, the node has set its store aside itself. After the third, it keeps its store.
+            // After the first two failures, the node has set its store aside itself if it had to. After the third, it keeps its store.
             if (failure is not (SecondClusterException or OldStoreException or TimelineChangedException)
                 && (!isReplaceable || DamageIn(failure) is not { } damage || !TrySetAside(directory, damage, log)))
             {

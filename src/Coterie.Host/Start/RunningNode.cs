@@ -61,6 +61,7 @@ internal sealed partial class RunningNode : IAsyncDisposable
     private readonly SignatureGate? _signatures;
     private readonly TimeSpan _drainTimeout;
     private readonly Scrubber? _scrubber;
+    private readonly RollbackDeclaration? _rollback;
     private readonly SyncMarkFile _mark;
     private readonly DataDirectory _directory;
     private readonly KnownPeers _peers;
@@ -181,7 +182,8 @@ internal sealed partial class RunningNode : IAsyncDisposable
         {
             _scrubber = new Scrubber(files, directory, options.ScrubInterval, options.ScrubBytesPerSecond, time, logging.CreateLogger<Scrubber>());
             new SnapshotRoutes(files).AddTo(routes, jobs);
-            jobs.Add(RollbackDeclaration.Path, new AdminJob { Begin = new RollbackDeclaration(_node, directory.StorePath).DeclareAsync });
+            _rollback = new RollbackDeclaration(_node, directory.StorePath);
+            jobs.Add(RollbackDeclaration.Path, new AdminJob { Begin = _rollback.DeclareAsync });
             new CompactionJobs(_node, files).AddTo(jobs);
             new BackupRoutes(_node, _runs).AddTo(jobs);
             new RestoreRoutes(_node, _runs).AddTo(jobs);
@@ -383,7 +385,14 @@ internal sealed partial class RunningNode : IAsyncDisposable
         }
         else if (_node.Failed is { IsCompletedSuccessfully: true, Result: OldStoreException })
         {
-            LogOldStore(_directory.SetOldStoreAside(_time.GetUtcNow()));
+            if (_rollback is { IsMade: true })
+            {
+                LogDeclaredStoreKept();
+            }
+            else
+            {
+                LogOldStore(_directory.SetOldStoreAside(_time.GetUtcNow()));
+            }
         }
     }
 
@@ -452,6 +461,9 @@ internal sealed partial class RunningNode : IAsyncDisposable
         Message = "The store is an earlier copy, as after a restore from a snapshot. It was set aside as {Aside}; "
             + "this node starts with an empty one, and recovers its data from the other replicas")]
     private partial void LogOldStore(string aside);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "The old store is kept after all, because a rollback to it was declared")]
+    private partial void LogDeclaredStoreKept();
 
     [LoggerMessage(
         Level = LogLevel.Warning,

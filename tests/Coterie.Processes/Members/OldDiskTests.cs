@@ -79,6 +79,28 @@ public sealed class OldDiskTests : IDisposable
                 .Contains("If the rollback was intended", StringComparison.Ordinal));
     }
 
+    /// <summary>A node restarts two seconds after a declaration. Here the refill of its old store becomes possible in between.</summary>
+    [Fact]
+    public async Task An_old_store_is_not_set_aside_once_a_rollback_to_it_is_declared()
+    {
+        var nodes = NodeConfiguration.Cluster(_directory.Path, 3);
+        await using var first = nodes[0].Start();
+        await using var second = nodes[1].Start();
+        await GoBackAsync(nodes[2], replicas: 3);
+        second.Signal(PosixSignalNumber.Stop);
+        await using var old = nodes[2].Start();
+        await old.LineAsync("It is not refilled");
+
+        var declared = await CoterieCommand.RunAsync(
+            "declare-rollback", nodes[2].Cql.ToString(), "--minority", "--yes", "--contact", nodes[2].Admin.ToString());
+        second.Signal(PosixSignalNumber.Continue);
+
+        Assert.Contains("The rollback is declared", declared.Output, StringComparison.Ordinal);
+        await old.LineAsync(static line => line.Contains("has started on a snapshot", StringComparison.Ordinal)
+            || line.Contains("set aside as", StringComparison.Ordinal));
+        Assert.Empty(Directory.GetDirectories(nodes[2].DataDirectory, "store.old-*"));
+    }
+
     /// <summary>Runs the node twice, and leaves it stopped with the store of its first run.</summary>
     private async Task GoBackAsync(NodeConfiguration node, int replicas)
     {

@@ -13,6 +13,9 @@ internal sealed class RollbackDeclaration(CoterieNode node, string store)
     /// <summary>The time until the restart, in which the answer is sent and the other nodes get the same request.</summary>
     private static readonly TimeSpan Delay = TimeSpan.FromSeconds(2);
 
+    /// <summary>Whether a rollback has been declared. The store must then be kept, even if it is found old before the restart.</summary>
+    public bool IsMade { get; private set; }
+
     public ValueTask<AdminAnswer> DeclareAsync(ReadOnlyMemory<byte> body)
     {
         var type = RollbackJson.Default.RollbackBody;
@@ -30,6 +33,7 @@ internal sealed class RollbackDeclaration(CoterieNode node, string store)
             return new(AdminAnswer.Text(500, $"the store cannot be marked: {e.Message}"));
         }
 
+        IsMade = true;
         _ = RestartAsync();
         return new(new AdminAnswer(200, AdminAnswer.Json, JsonSerializer.Serialize(request, type)));
     }
