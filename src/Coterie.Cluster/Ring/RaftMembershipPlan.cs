@@ -172,16 +172,21 @@ public sealed class RaftMembershipPlan
         return kept;
     }
 
-    /// <summary>Replaces leaving nodes, including in groups that they were still joining.</summary>
+    /// <summary>
+    /// Replaces leaving nodes, including in groups that they were still joining. A moving group with a copy to spare gives up one that has
+    /// no successor: the move may be waiting for that node, and <see cref="Resize"/> waits for the move.
+    /// </summary>
     private void ReplaceLeaving()
     {
         foreach (var (group, roster) in _layout.Groups.Where(one => one.Value.HasBegun && _weights.ContainsKey(one.Key)))
         {
             foreach (var node in roster.In(roster.Wanted).Where(_metadata.Ring.Leaving.Contains))
             {
-                if (_moves.Count < MovesMax && SuccessorOf(group, node) is { } successor)
+                var move = new MemberMove(group, node, SuccessorOf(group, node));
+                if (_moves.Count < MovesMax && (move.To is not null || roster.IsMoving)
+                    && GroupCopies.Allow(_metadata, move, _groups[group]))
                 {
-                    Move(group, node, successor);
+                    Move(group, node, move.To);
                 }
             }
         }

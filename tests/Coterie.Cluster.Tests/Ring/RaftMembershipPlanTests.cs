@@ -47,6 +47,24 @@ public sealed class RaftMembershipPlanTests
         Assert.Equal(4, Loads(Settle(cluster)).Count);
     }
 
+    /// <summary>A move waits for a dead node that is to be a member, and a moving group is not resized, so neither would end.</summary>
+    [Theory]
+    [InlineData(2, true)]
+    [InlineData(3, false)]
+    public void A_moving_group_gives_up_a_leaving_node_without_a_successor_if_it_has_a_copy_to_spare(int copies, bool isGivenUp)
+    {
+        var cluster = Cluster(3, 4);
+        var group = Assert.Single(cluster.Ring.Leaders!.Groups).Key;
+        cluster = Apply(cluster, new MoveRaftMembers([new(group, Id(1), Id(4))]));
+        cluster = copies == 3 ? cluster : Asked(cluster, "bank", new SimpleStrategy(copies));
+        cluster = cluster with { Ring = cluster.Ring with { Leaving = [Id(4)] } };
+
+        // The only possible successor is dead.
+        var change = RaftMembershipPlan.Next(cluster, static node => node != Id(1) && node != Id(4));
+
+        Assert.Equal(isGivenUp ? [new MemberMove(group, Id(4), null)] : [], (change as MoveRaftMembers)?.Moves.ToList() ?? []);
+    }
+
     [Fact]
     public void No_replica_is_moved_to_a_dead_node()
     {

@@ -24,7 +24,7 @@ public static class GroupCopies
 
     /// <summary>Whether a Raft membership move is allowed. A replacement always is. Adding a member is allowed only if the group has too few, and removing one
     /// only if it has too many. This prevents overshooting when two nodes plan the same move from the same metadata.</summary>
-    internal static bool Allow(ClusterMetadata metadata, MemberMove move, RaftRoster roster)
+    public static bool Allow(ClusterMetadata metadata, MemberMove move, RaftRoster roster)
     {
         if (move is { From: not null, To: not null })
         {
