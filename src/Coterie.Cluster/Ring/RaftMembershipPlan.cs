@@ -182,9 +182,13 @@ public sealed class RaftMembershipPlan
         {
             foreach (var node in roster.In(roster.Wanted).Where(_metadata.Ring.Leaving.Contains))
             {
+                if (_moves.Count >= MovesMax)
+                {
+                    return;
+                }
+
                 var move = new MemberMove(group, node, SuccessorOf(group, node));
-                if (_moves.Count < MovesMax && (move.To is not null || roster.IsMoving)
-                    && GroupCopies.Allow(_metadata, move, _groups[group]))
+                if ((move.To is not null || roster.IsMoving) && GroupCopies.Allow(_metadata, move, _groups[group]))
                 {
                     Move(group, node, move.To);
                 }
