@@ -65,6 +65,24 @@ public sealed class RaftMembershipPlanTests
         Assert.Equal(isGivenUp ? [new MemberMove(group, Id(4), null)] : [], (change as MoveRaftMembers)?.Moves.ToList() ?? []);
     }
 
+    [Theory]
+    [InlineData(2, true)]
+    [InlineData(3, false)]
+    public void A_shared_moving_group_gives_up_a_leaving_node_only_if_every_keyspace_can_spare_the_copy(int copiesOfShop, bool isGivenUp)
+    {
+        var shop = new KeyspaceSchema("shop", new SimpleStrategy(3)) { Consistency = KeyspaceConsistency.Global };
+        var cluster = Apply(Apply(Cluster(3, 3), new CreateKeyspace(shop, false)), new CreateTable(Table("shop", "carts"), false));
+        var group = Assert.Single(cluster.Ring.Leaders!.Groups).Key;
+        cluster = Apply(cluster with { Nodes = Nodes(4) }, new MoveRaftMembers([new(group, Id(1), Id(4))]));
+        cluster = Asked(cluster, "bank", new SimpleStrategy(2));
+        cluster = copiesOfShop == 3 ? cluster : Asked(cluster, "shop", new SimpleStrategy(copiesOfShop));
+        cluster = cluster with { Ring = cluster.Ring with { Leaving = [Id(4)] } };
+
+        var change = RaftMembershipPlan.Next(cluster, static node => node != Id(1) && node != Id(4));
+
+        Assert.Equal(isGivenUp ? [new MemberMove(group, Id(4), null)] : [], (change as MoveRaftMembers)?.Moves.ToList() ?? []);
+    }
+
     [Fact]
     public void No_replica_is_moved_to_a_dead_node()
     {
