@@ -1,5 +1,5 @@
-using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
+using System.Runtime.CompilerServices;
 using Coterie.Clients.Requests;
 using Coterie.Model.Time;
 
@@ -8,10 +8,11 @@ namespace Coterie.Clients.Feeds;
 /// <summary>The failures of one instance of a processor, and the lag of the shards that it handles.</summary>
 internal sealed class ProcessorMetrics(string processor, string keyspace, string table, TimeProvider time) : IDisposable
 {
-    private static readonly ConcurrentDictionary<ShardLag, ProcessorMetrics> Tracked = [];
+    // Both tables have weak keys, so that they do not keep an abandoned instance alive, with everything that it refers to.
+    private static readonly ConditionalWeakTable<ShardLag, ProcessorMetrics> Tracked = [];
 
     /// <summary>The instances that cannot follow any shard, and since when.</summary>
-    private static readonly ConcurrentDictionary<ProcessorMetrics, long> Stalled = [];
+    private static readonly ConditionalWeakTable<ProcessorMetrics, StrongBox<long>> Stalled = [];
 
     private static readonly Counter<long> Failures =
         Telemetry.Meter.CreateCounter<long>("coterie.client.feed.failures", "{call}", "Calls of a handler that failed");
@@ -24,7 +25,7 @@ internal sealed class ProcessorMetrics(string processor, string keyspace, string
 
     private static readonly ObservableGauge<double> LagSeconds = Telemetry.Meter.CreateObservableGauge(
         "coterie.client.feed.lag.seconds",
-        static () => Observe(static lag => lag.Seconds()).Concat(Stalled.Select(static one => one.Key.SecondsSince(one.Value))),
+        static () => Observe(static lag => lag.Seconds()).Concat(Stalled.Select(static one => one.Key.SecondsSince(one.Value.Value))),
         "s",
         "The age of the first such record; without a shard, how long the instance has been stalled");
 
@@ -39,7 +40,7 @@ internal sealed class ProcessorMetrics(string processor, string keyspace, string
     /// Records whether this instance is stalled: it is starting, rebuilding or unable to renew its leases. It owns no shards then, so their
     /// lag cannot show it.
     /// </summary>
-    public void NoteStalled(bool isStalled) => _ = isStalled ? Stalled.TryAdd(this, time.GetTimestamp()) : Stalled.TryRemove(this, out _);
+    public void NoteStalled(bool isStalled) => _ = isStalled ? Stalled.TryAdd(this, new(time.GetTimestamp())) : Stalled.Remove(this);
 
     public void Dispose() => NoteStalled(false);
 
@@ -47,7 +48,7 @@ internal sealed class ProcessorMetrics(string processor, string keyspace, string
     public ShardLag Track(ShardWorker worker)
     {
         var lag = new ShardLag(worker, time);
-        Tracked[lag] = this;
+        Tracked.Add(lag, this);
         return lag;
     }
 
@@ -129,7 +130,7 @@ internal sealed class ProcessorMetrics(string processor, string keyspace, string
             }
         }
 
-        public void Dispose() => Tracked.TryRemove(this, out _);
+        public void Dispose() => Tracked.Remove(this);
 
         private void ForgetHandled()
         {
