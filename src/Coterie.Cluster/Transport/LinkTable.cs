@@ -37,6 +37,13 @@ internal sealed class LinkTable(TransportContext context, HeldRequests held, Act
         return context.Addresses.Find(node) is { } address ? Add(node, address, connection) : null;
     }
 
+    /// <summary>
+    /// Creates the link to a node that this node's metadata does not list yet, at the address from that node's handshake. Null if there has
+    /// been no handshake, or this node has no cluster.
+    /// </summary>
+    public PeerLink? AddAnnounced(NodeId node, ConnectionClass connection) =>
+        context.Addresses.ClusterId != ClusterId.None && context.Announced.Of(node) is { } address ? Add(node, address, connection) : null;
+
     /// <summary>Finds or creates the link to an address; null if there are too many links.</summary>
     public PeerLink? Find(IPEndPoint address, ConnectionClass connection)
     {

@@ -125,7 +125,7 @@ public sealed class Messenger : IMessenger, IPeerLinks, IAsyncDisposable
             _local.Send(verb, body, timeout, sink, slot, now, placed);
             SweepAt(_context.Clock.After(now, timeout));
         }
-        else if (_context.StoreGate.MaySend(target, verb) && _links.Find(target, VerbTable.ConnectionOf(verb)) is { } link)
+        else if (_context.StoreGate.MaySend(target, verb) && LinkFor(target, verb) is { } link)
         {
             link.Send(verb, body, timeout, sink, slot, now, placed);
             SweepAt(_context.Clock.After(now, timeout));
@@ -268,6 +268,16 @@ public sealed class Messenger : IMessenger, IPeerLinks, IAsyncDisposable
 
         await _held.StopAsync();
         await _sweep.DisposeAsync();
+    }
+
+    /// <summary>
+    /// Returns the link to a member, or null. Metadata is also pulled from a node that is not known as one, since every member in old
+    /// metadata may have left.
+    /// </summary>
+    private PeerLink? LinkFor(NodeId target, Verb verb)
+    {
+        var connection = VerbTable.ConnectionOf(verb);
+        return _links.Find(target, connection) ?? (verb == Verb.MetadataPull ? _links.AddAnnounced(target, connection) : null);
     }
 
     private async Task AcceptAsync(INetworkConnection connection)
