@@ -26,11 +26,17 @@ public readonly record struct Timeline(Rollback Last, long? Pending = null) : IW
             : Last.Time > peer.Last.Time ? TimelineConflict.PeerMissedRollback
             : Last.Time == 0 || Last.Time == peer.Last.Previous ? TimelineConflict.MissedRollback
             : TimelineConflict.MissedRollbackByClock,
-        ({ } own, { } theirs) =>
-            Last.Time == peer.Last.Time && Match(own, theirs) ? TimelineConflict.None : TimelineConflict.PeerLacksSnapshot,
+        ({ } own, { } theirs) => Last.Time == peer.Last.Time && own == theirs ? TimelineConflict.None : TimelineConflict.PeerLacksSnapshot,
         (not null, null) => IsRecordedIn(peer.Last) ? TimelineConflict.None : TimelineConflict.PeerLacksSnapshot,
         (null, not null) => peer.IsRecordedIn(Last) ? TimelineConflict.None : TimelineConflict.PeerIsOnSnapshot,
     };
+
+    /// <summary>
+    /// Whether a store on this timeline has another log entry in place of the one that recorded a peer's rollback. Its snapshot is then
+    /// from the undone time, although it was declared or has the same name.
+    /// </summary>
+    /// <param name="epoch">The last epoch of the store's log.</param>
+    public bool HasEntryInPlaceOf(Rollback record, Epoch epoch) => IsRecordedIn(record) && epoch >= record.Epoch;
 
     public void Write(IBufferWriter<byte> destination)
     {
@@ -46,9 +52,10 @@ public readonly record struct Timeline(Rollback Last, long? Pending = null) : IW
         return new Timeline(last, isPending ? snapshot : null);
     }
 
-    private static bool Match(long one, long other) => one == other || one == Rollback.Declared || other == Rollback.Declared;
-
-    /// <summary>Whether a record is that of the pending rollback. Other nodes have then recorded it before this one started.</summary>
+    /// <summary>
+    /// Whether a record is that of the pending rollback. Other nodes have then recorded it before this one started. A declared store
+    /// matches any name, because the operator has chosen it. A named one does not match a declared rollback, which may have undone it.
+    /// </summary>
     private bool IsRecordedIn(Rollback record) => Pending is { } snapshot && record.Previous == Last.Time && record.Time > Last.Time
-        && Match(snapshot, record.Snapshot);
+        && (snapshot == record.Snapshot || snapshot == Rollback.Declared);
 }

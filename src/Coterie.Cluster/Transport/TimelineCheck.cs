@@ -30,7 +30,7 @@ internal readonly struct TimelineCheck(TransportContext context, Func<Timeline?>
         }
 
         // Only the node with the higher epoch can compare the logs. So a known difference stands until a reply says otherwise.
-        var conflict = ConflictOf(ours.Timeline, theirs);
+        var conflict = ConflictOf(ours.Timeline, ours.Epoch, theirs);
         var logsDiffer = isReply
             ? refusal == HandshakeRefusal.OtherLog
             : theirs.Epoch > ours.Epoch && Peers.ConflictWith(theirs.NodeId) == TimelineConflict.LogsDiffer;
@@ -61,7 +61,7 @@ internal readonly struct TimelineCheck(TransportContext context, Func<Timeline?>
     {
         var current = context.Gate.Current;
         if (Peers.ConflictWith(theirs.NodeId) != TimelineConflict.None
-            || (current != judgedAt && ConflictOf(own(), theirs) != TimelineConflict.None))
+            || (current != judgedAt && ConflictOf(own(), current, theirs) != TimelineConflict.None))
         {
             throw new IOException("its store belongs to another history of the cluster");
         }
@@ -69,7 +69,8 @@ internal readonly struct TimelineCheck(TransportContext context, Func<Timeline?>
         judgedAt = current;
     }
 
-    private TimelineConflict ConflictOf(Timeline? ours, in Handshake theirs)
+    /// <param name="epoch">This node's epoch, read before its timeline: a pending rollback may be recorded in between.</param>
+    private TimelineConflict ConflictOf(Timeline? ours, Epoch epoch, in Handshake theirs)
     {
         if ((ours, theirs.Timeline) is not ({ } timeline, { } other))
         {
@@ -77,7 +78,8 @@ internal readonly struct TimelineCheck(TransportContext context, Func<Timeline?>
         }
 
         var (conflict, entry) = (timeline.ConflictWith(other), context.Gate.EntryAt(theirs.Epoch));
-        var logsDiffer = entry != theirs.LastEntry && entry != Guid.Empty && theirs.LastEntry != Guid.Empty;
+        var logsDiffer = (entry != theirs.LastEntry && entry != Guid.Empty && theirs.LastEntry != Guid.Empty)
+            || timeline.HasEntryInPlaceOf(other.Last, epoch) || other.HasEntryInPlaceOf(timeline.Last, theirs.Epoch);
         return conflict == TimelineConflict.None && logsDiffer ? TimelineConflict.LogsDiffer : conflict;
     }
 }

@@ -25,6 +25,6 @@ public sealed record RecordRollback(Rollback Rollback) : MetadataChange
         }
 
         var breaks = BreakFeeds.Of(next) with { Time = DateTimeOffset.FromUnixTimeMilliseconds(Rollback.Time) };
-        return ChangeOutcome.Done(RollbackTransition.Apply(next, breaks) with { Rollback = Rollback });
+        return ChangeOutcome.Done(RollbackTransition.Apply(next, breaks) with { Rollback = Rollback with { Epoch = next.Epoch } });
     }
 }

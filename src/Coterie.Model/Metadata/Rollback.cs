@@ -9,9 +9,10 @@ namespace Coterie.Model.Metadata;
 /// <param name="Time">When it was recorded, in milliseconds since the Unix epoch. It is always above <paramref name="Previous"/>.</param>
 /// <param name="Previous">The time of the last rollback that the snapshot itself had recorded; 0 if there was none.</param>
 /// <param name="Snapshot">A hash of the snapshot's name, or <see cref="Declared"/>.</param>
-public readonly record struct Rollback(long Time, long Previous, long Snapshot) : IWritable
+/// <param name="Epoch">The epoch of the entry that recorded it; zero in that entry itself.</param>
+public readonly record struct Rollback(long Time, long Previous, long Snapshot, Epoch Epoch = default) : IWritable
 {
-    public const int Bytes = 3 * sizeof(long);
+    public const int Bytes = 4 * sizeof(long);
 
     /// <summary>Stands for snapshots of volumes, which have no name. An operator has declared that they belong together.</summary>
     public const long Declared = 0;
@@ -21,8 +22,10 @@ public readonly record struct Rollback(long Time, long Previous, long Snapshot) 
         destination.WriteInt64(Time);
         destination.WriteInt64(Previous);
         destination.WriteInt64(Snapshot);
+        destination.WriteInt64(Epoch.Value);
     }
 
     /// <exception cref="MalformedDataException">Too few bytes are left.</exception>
-    public static Rollback Read(ref ByteReader reader) => new(reader.ReadInt64(), reader.ReadInt64(), reader.ReadInt64());
+    public static Rollback Read(ref ByteReader reader) =>
+        new(reader.ReadInt64(), reader.ReadInt64(), reader.ReadInt64(), new Epoch(reader.ReadInt64()));
 }

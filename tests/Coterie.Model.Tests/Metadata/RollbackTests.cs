@@ -9,12 +9,13 @@ public sealed class RollbackTests
     private const string Bytes = "000000000000000900000000000000000000000000000007";
 
     private static readonly RecordRollback Record = new(new Rollback(9, 0, 7));
+    private static readonly Rollback Recorded = Record.Rollback with { Epoch = new Epoch(1) };
     private static readonly ClusterMetadata Snapshot = ClusterMetadata.Empty with { FormatLevel = RecordRollback.Since };
 
     [Fact]
     public void The_entry_has_the_documented_bytes()
     {
-        Assert.Equal("0119" + Bytes, Convert.ToHexString(MetadataCodec.Encode(Record)));
+        Assert.Equal("0119" + Bytes + "0000000000000000", Convert.ToHexString(MetadataCodec.Encode(Record)));
         Assert.Equal(Record, MetadataCodec.DecodeChange(MetadataCodec.Encode(Record)));
     }
 
@@ -25,15 +26,15 @@ public sealed class RollbackTests
         var node = new NodeInfo(new NodeId(Guid.AllBitsSet), address, address, address, "dc", "rack", []);
         var snapshot = Snapshot with { Nodes = Snapshot.Nodes.Add(node.Id, node) };
         var encoded = MetadataCodec.Encode(MetadataTransition.Apply(snapshot, Record).Metadata);
-        Assert.Matches($"^08000C.*{Bytes}0{{40}}$", Convert.ToHexString(encoded));
-        Assert.Equal(Record.Rollback, MetadataCodec.DecodeMetadata(encoded).Rollback);
+        Assert.Matches($"^08000C.*{Bytes}0{{15}}10{{40}}$", Convert.ToHexString(encoded));
+        Assert.Equal(Recorded, MetadataCodec.DecodeMetadata(encoded).Rollback);
     }
 
     [Fact]
     public void Only_the_first_proposal_for_a_snapshot_has_an_effect()
     {
         var second = MetadataTransition.Apply(MetadataTransition.Apply(Snapshot, Record).Metadata, new RecordRollback(new(12, 0, 7)));
-        Assert.Equal((false, Record.Rollback), (second.Changed, second.Metadata.Rollback));
+        Assert.Equal((false, Recorded), (second.Changed, second.Metadata.Rollback));
     }
 
     [Fact]

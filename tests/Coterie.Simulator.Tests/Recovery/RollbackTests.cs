@@ -369,13 +369,55 @@ public sealed class RollbackTests
         RollBack(script, snapshot, nodes);
         var copy = nodes[2].CopyDisk();
         RollBack(script, givenUp, nodes, isRecorded: false);
-        nodes.ToList().ForEach(static node => node.SnapshotMark = Storage.Rocks.SnapshotMark.Declared);
-        script.RestartAll();
-        script.Wait(2);
+        Declare(script, [.. nodes]);
         GoBack(nodes[2], copy);
         ExpectHeld(script, nodes[2], Abandoned);
         ExpectRows(script, [0, 1], nodes[0], nodes[1]);
     });
+
+    [Fact]
+    public void A_named_snapshot_takes_no_part_in_a_declared_rollback() => Run(Usual, Leaderless, static script =>
+    {
+        var (nodes, volumes) = (script.Cluster.Nodes, Snapshot(script));
+        script.Must(new CqlRequest("DELETE FROM d.t WHERE k = 0", All));
+        var named = nodes[2].CopyDisk();
+        RollBack(script, volumes, [nodes[0], nodes[1]], isRecorded: false);
+        Declare(script, nodes[0], nodes[1]);
+
+        nodes[2].RestoreSnapshot(named, "undone");
+        nodes[2].Start();
+
+        ExpectHeld(script, nodes[2], Abandoned);
+        ExpectRows(script, [0], nodes[0], nodes[1]);
+    });
+
+    /// <summary>No witness accuses a store that was created later, and short logs have no entry to compare.</summary>
+    [Theory]
+    [InlineData(8, 0)]
+    [InlineData(0, 8)]
+    public void A_store_with_undone_entries_takes_no_part_in_a_rollback_even_if_declared(int undoneTables, int laterTables) => Run(
+        Usual with { Configure = static node => Hurried.Members(node) with { MetadataLog = node.MetadataLog with { EntriesKept = 1 } } },
+        Leaderless,
+        script =>
+        {
+            var (nodes, volumes) = (script.Cluster.Nodes, Snapshot(script));
+            GiveUpStore(script, nodes[2]);
+            Do(script, Undone.Truncate);
+            CreateTables(script, undoneTables);
+            Insert(script, 1);
+            var undone = nodes[2].CopyDisk();
+            RollBack(script, volumes, nodes, isRecorded: false);
+            Declare(script, [.. nodes]);
+            CreateTables(script, laterTables);
+
+            nodes[2].Kill();
+            nodes[2].RestoreSnapshot(undone, Storage.Rocks.SnapshotMark.Declared);
+            nodes[2].Start();
+
+            script.Wait(10);
+            ExpectRows(script, [0], nodes[0], nodes[1]);
+            ExpectHeld(script, nodes[2], Disputed);
+        });
 
     [Theory]
     [InlineData(false)]
@@ -498,6 +540,18 @@ public sealed class RollbackTests
         RollBack(script, snapshot, nodes);
         Insert(script, 1);
         return copy;
+    }
+
+    private static void CreateTables(Script script, int count) =>
+        script.Must([.. Enumerable.Range(0, count).Select(static table => $"CREATE TABLE d.t{table} (k int PRIMARY KEY)")]);
+
+    private static void Declare(Script script, params SimulatedNode[] nodes)
+    {
+        Array.ForEach(nodes, static node => node.SnapshotMark = Storage.Rocks.SnapshotMark.Declared);
+        Array.ForEach(nodes, static node => node.Crash(silent: false));
+        Array.ForEach(nodes, static node => node.Start());
+        script.Await(() => nodes.All(static node => node.IsServing));
+        script.Wait(2);
     }
 
     private static void StopAll(Script script) => script.Cluster.Nodes.ToList().ForEach(static node => node.Kill());
