@@ -14,7 +14,7 @@ public sealed class ReplacedPeersTests
     [Theory]
     [InlineData(Leaderless)]
     [InlineData(LeaderBased)]
-    public void An_old_disk_is_found_and_refilled_by_members_that_joined_after_it_was_copied(string kind) => Run(Usual, kind, static script =>
+    public void An_old_disk_is_refilled_by_members_that_joined_after_it_was_copied(string kind) => Run(Usual, kind, static script =>
     {
         var (old, peers) = (script.Cluster.Nodes[0], script.Cluster.Nodes.Skip(1).ToList());
         var copy = old.CopyDisk();
