@@ -106,6 +106,12 @@ public sealed record FaultOptions
     /// <summary>The weight of setting a machine's clock off by seconds to years, until it is healed. That counts as its sickness.</summary>
     public int WrongClock { get; init; }
 
+    /// <summary>
+    /// Whether <see cref="ClockAhead"/> and <see cref="WrongClock"/> spare a node that has not learnt the time since it started. Such a
+    /// node follows its wall clock, so nothing is promised about the expiry times that it sets and judges.
+    /// </summary>
+    public bool SparesUnconfirmedClocks { get; init; }
+
     /// <summary>The weight of giving all keyspaces copies in <see cref="AlteredDatacenter"/>, or of taking them away.</summary>
     public int AlterDatacenters { get; init; }
 

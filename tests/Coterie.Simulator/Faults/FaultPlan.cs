@@ -74,7 +74,7 @@ public sealed class FaultPlan
             (FaultKind.Throttle, options.Throttle, () => Throttle(Draw(), Draw())),
             (FaultKind.SmallDisk, options.SmallDisk, () => ShrinkDisk(Draw())),
             (FaultKind.SickNode, options.SickNode, () => Sicken(Draw(), Sicknesses)),
-            (FaultKind.WrongClock, options.WrongClock, () => Sicken(Draw(), [SicknessKind.ClockAhead, SicknessKind.ClockBehind])),
+            (FaultKind.WrongClock, options.WrongClock, () => SetClockWrong(Draw())),
             (FaultKind.AlterDatacenters, options.AlterDatacenters, Members.AlterDatacenters),
             (FaultKind.Upgrade, options.Upgrade, Upgrade.Step),
         ];
@@ -259,9 +259,9 @@ public sealed class FaultPlan
 
     private void SetClockAhead(SimulatedNode node)
     {
-        if (_sickness is { IsOfClock: true })
+        // Two wrong clocks could be a majority, whose time the cluster would take.
+        if (_sickness is { IsOfClock: true } || SparesClockOf(node))
         {
-            // Two wrong clocks could be a majority, whose time the cluster would take.
             return;
         }
 
@@ -271,6 +271,17 @@ public sealed class FaultPlan
         node.Machine.Clock.Offset -= TimeSpan.FromHours(1);
         Note($"corrected the clock of {node.Machine.Name}");
     }
+
+    private void SetClockWrong(SimulatedNode node)
+    {
+        if (!SparesClockOf(node))
+        {
+            Sicken(node, [SicknessKind.ClockAhead, SicknessKind.ClockBehind]);
+        }
+    }
+
+    private bool SparesClockOf(SimulatedNode node) => _options.SparesUnconfirmedClocks
+        && _cluster.SharingWith(node).Exists(static one => one is { Machine.Process: not null, Node: not { Time.WasConfirmed: true } });
 
     private void FillDisk(SimulatedNode node)
     {

@@ -271,6 +271,7 @@ public sealed record SwarmRun : ClusterRun
         CopiesMax = plan.Datacenters == 1 ? 4 : 3,
         SparesBatches = plan.Has(Feature.LoggedBatches),
         SparesDatacenters = plan.HasLocalLevels,
+        SparesUnconfirmedClocks = plan.Has(Feature.ExpiringRows) || plan.Has(Feature.MaxTtl),
         AlteredDatacenter = $"dc{plan.Datacenters}",
         KeepsDatacenters = plan.LosesDisks || (plan.HasLocalLevels && !plan.Has(Layout.DatacenterWithoutCopies)),
         LosesUnsyncedWrites = plan.Has(Layout.PeriodicSync),
