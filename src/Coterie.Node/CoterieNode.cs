@@ -381,13 +381,12 @@ public sealed class CoterieNode : IAsyncDisposable
     private bool HasItsData()
     {
         return IsServing && _cluster!.Metadata.VotesLostAt is { } lostAt
-            && (lostAt == Epoch.Zero || (_replica!.Incomplete == 0 && !_replica.Groups.Status().Any(IsRefilling)));
+            && (lostAt == Epoch.Zero || (_replica!.Incomplete == 0 && !_replica.Groups.Closed().Any(IsMember)));
 
-        bool IsRefilling(GroupStatus member) =>
-            member is { IsClosed: true, Group.Roster: var roster } && roster.In(roster.Present).Contains(Id);
+        bool IsMember(ReplicaGroup group) => group.Roster.In(group.Roster.Present).Contains(Id);
     }
 
-    private int CountIncomplete() => _replica is { } replica ? replica.Incomplete + replica.Groups.Status().Count(static group => group.IsClosed) : 0;
+    private int CountIncomplete() => _replica is { } replica ? replica.Incomplete + replica.Groups.Closed().Count : 0;
 
     private async Task StopOnceAsync()
     {

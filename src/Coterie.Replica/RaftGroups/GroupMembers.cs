@@ -57,6 +57,14 @@ public sealed class GroupMembers : ILeaderView, IAsyncDisposable
 
     public IReadOnlyList<GroupStatus> Status() => [.. _members.OrderBy(static one => one.Key).Select(static one => one.Value.Status)];
 
+    /// <summary>This node's groups whose rows are missing here. Unlike <see cref="Status"/>, it includes those with no running member.</summary>
+    public IReadOnlyList<ReplicaGroup> Closed() =>
+    [
+        .. _parts.GroupTables.Groups()
+            .Where(group => _parts.Closed.Contains(group.Id) && group.Roster.Has(_parts.Self))
+            .DistinctBy(static group => group.Id),
+    ];
+
     public NodeId? LeaderOf(GroupId group) => Find(group)?.Leader;
 
     public bool IsLeaving(GroupId group) => Find(group)?.IsLeaving ?? false;
@@ -270,6 +278,11 @@ public sealed class GroupMembers : ILeaderView, IAsyncDisposable
                     members.Add(group.Id, new GroupMember(_parts, _messages, group, WakeUp, Follow));
                     GroupLog.Joined(_parts.Logger, group.Id, group.Nodes.Length);
                     hasNew = true;
+                }
+                else if (_parts.LastLoss > 0 && group.Roster.HasBegun)
+                {
+                    // After a loss the member starts without its rows. The group may already count on it, so it is closed before then too.
+                    _parts.Closed.Set(group.Id, isClosed: true);
                 }
             }
 

@@ -1,4 +1,5 @@
 using Coterie.Model.Metadata.Ring;
+using Coterie.Simulator.Client;
 using Coterie.Simulator.Cluster;
 using Coterie.Simulator.Tests.Runs;
 using Coterie.Simulator.Workloads;
@@ -30,5 +31,40 @@ public sealed class InterruptedSplitTests
 
         script.Await(() => !cluster.Newest.Ring.Leaders!.IsDividing(group.Id));
         Assert.Equal([20], script.Longs("SELECT count(*) FROM k.t"));
+    });
+
+    /// <summary>With one member down and one without its disk, the split cannot finish. Until it does, the rows belong to the parent.</summary>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_member_that_lost_its_disk_answers_no_read_of_the_new_part(bool isByKey) => Script.Run(new() { Nodes = 4 }, script =>
+    {
+        var cluster = script.Cluster;
+        script.Must(
+            $"CREATE KEYSPACE k WITH replication = {Replication.Three} AND consistency = 'global'",
+            "CREATE TABLE k.t (p bigint PRIMARY KEY)");
+        script.Must([.. Enumerable.Range(0, 20).Select(static key => $"INSERT INTO k.t (p) VALUES ({key})")]);
+        cluster.Join();
+        cluster.AwaitServing(Script.Limit);
+        script.Wait(20);
+        var emptied = cluster.Nodes[0];
+        var rows = script.Longs("SELECT p FROM k.t").Zip(script.Longs("SELECT token(p) FROM k.t"));
+        var (group, (key, token)) = (
+            from member in emptied.Node!.Groups
+            from row in rows
+            where member.Group.Ranges.Any(range => range.Start.Value < row.Second && row.Second <= range.End.Value)
+            select (member.Group, row)).First();
+        var others = cluster.Nodes.Skip(1).Where(node => group.Nodes.Contains(node.Node!.Id)).ToList();
+
+        others[0].Kill();
+        emptied.LoseStore();
+        Assert.True(SimulatedCluster.TryChange(others[1], new DivideGroup(group.Id, [new(token - 1)])));
+        script.Await(() => cluster.Newest.Ring.Leaders!.IsDividing(group.Id));
+        emptied.Start();
+        script.Await(() => emptied.IsServing);
+        others[1].Kill();
+
+        var where = isByKey ? $"p = {key}" : $"token(p) > {token - 1} AND token(p) <= {token}";
+        Assert.NotEqual(CqlOutcome.Ok, script.AskOnce($"SELECT p FROM k.t WHERE {where}", node: 0, RegisterWorkloadOptions.One).Outcome);
     });
 }

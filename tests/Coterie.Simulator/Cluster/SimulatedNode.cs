@@ -162,7 +162,7 @@ public sealed class SimulatedNode
         {
             // Counting the incomplete replicas can start a write.
             var isWhole = false;
-            Machine.Process?.Inspect(() => isWhole = Node is { IsServing: true, HasRecoveredVotes: true, Deletes.Index.Incomplete: 0 } node
+            Machine.Process?.Inspect(() => isWhole = Node is { Incomplete: 0, HasRecoveredVotes: true, Deletes.Index.Incomplete: 0 } node
                 && node.Groups.All(static member => member is { IsPassive: false, IsClosed: false }));
             return isWhole;
         }

@@ -22,18 +22,10 @@ public sealed class ClosedGroups(GroupTables tables)
 
     public bool Contains(GroupId group) => _closed.Contains(group);
 
-    public bool Contains(StorageId table, Token token)
-    {
-        var closed = _closed;
-        return !closed.IsEmpty && tables.GroupOf(table, token) is { } group && closed.Contains(group);
-    }
+    public bool Contains(StorageId table, Token token) => !_closed.IsEmpty && tables.GroupOf(table, token) is { } group && LacksRows(group);
 
     /// <summary>Whether any token above <paramref name="after"/> and up to <paramref name="end"/> is in a closed group.</summary>
-    public bool Contains(StorageId table, Token after, Token end)
-    {
-        var closed = _closed;
-        return !closed.IsEmpty && tables.GroupsOf(table, after, end).Any(closed.Contains);
-    }
+    public bool Contains(StorageId table, Token after, Token end) => !_closed.IsEmpty && tables.GroupsOf(table, after, end).Any(LacksRows);
 
     /// <summary>Whether the group has been closed at any time since <see cref="Openings"/> had this value.</summary>
     public bool WasClosedSince(GroupId group, long openings)
@@ -56,4 +48,7 @@ public sealed class ClosedGroups(GroupTables tables)
             _closed = isClosed ? _closed.Add(group) : _closed.Remove(group);
         }
     }
+
+    /// <summary>Until a split-off group has started, its rows are fetched with those of its parent, and so are missing with them.</summary>
+    private bool LacksRows(GroupId group) => Contains(group) || (tables.PendingParentOf(group) is { } parent && Contains(parent));
 }

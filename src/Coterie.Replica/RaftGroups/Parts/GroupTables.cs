@@ -41,6 +41,10 @@ public sealed class GroupTables(IMetadataView metadata, ReplicaMaps maps)
     public List<ReplicaGroup> PendingChildren(GroupId group) =>
         [.. Groups().Where(one => one.Roster is { HasBegun: false, Parent: { } parent } && parent.Group == group).DistinctBy(static one => one.Id)];
 
+    /// <summary>The group that this one was split from, while this one has not started; otherwise null.</summary>
+    public GroupId? PendingParentOf(GroupId group) =>
+        metadata.Current.Ring.Leaders?.Groups.GetValueOrDefault(group) is { HasBegun: false, Parent.Group: var parent } ? parent : null;
+
     /// <summary>The epoch since which this group has split-off groups that have not started; null if it has none.</summary>
     public Epoch? DividedSince(GroupId group) => metadata.Current.Ring.Leaders?.DividedSince(group);
 
