@@ -37,10 +37,14 @@ public sealed class MemberTests
     public void Batches_are_whole_while_dead_nodes_are_removed() =>
         MemberRuns.BatchRemovals.MustHold(4, "given up while ranges move", "batch replayed");
 
+    /// <summary>With so many removals, all nodes seldom have all their data at once, so the loss rule decides when a disk is wiped.</summary>
     [Fact]
     public void Raft_groups_keep_working_while_dead_members_are_removed() =>
-        (MemberRuns.LeaderRemovals with { Span = Short, Faults = MemberRuns.LeaderRemovals.Faults with { Remove = 24, Join = 12 } })
-            .MustHold(1, "given up while another is removed", "given up while another joins", "log Seated");
+        (MemberRuns.LeaderRemovals with
+        {
+            Span = Short,
+            Faults = MemberRuns.LeaderRemovals.Faults with { Remove = 24, Join = 12, Leave = 16, LoseStore = 16, AsksLossRule = true },
+        }).MustHold(1, "given up while another is removed", "given up while another joins", "log Seated");
 
     [Fact]
     public void A_removed_node_and_a_stale_member_do_not_form_a_quorum() =>
