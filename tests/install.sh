@@ -26,8 +26,6 @@ lacking() {
             imports lz4.block || say python3-lz4
             imports boto3 || say python3-boto3
             imports awscli || say awscli
-            has node || say nodejs
-            has npm || say npm
             has go || say golang-go
             [[ -d /usr/share/gocode/src/github.com/gocql/gocql ]] || say golang-github-gocql-gocql-dev
             ;;
@@ -72,8 +70,6 @@ lacking() {
             ;;
         Lint)
             has shellcheck || say shellcheck
-            has node || say nodejs
-            has npm || say npm
             ;;
     esac
 }
@@ -139,7 +135,7 @@ fi
 status=0
 [[ ${#packages[@]} -eq 0 ]] || install_packages "${packages[@]}" || { say "these packages are needed and could not be installed: ${packages[*]}"; status=1; }
 for folder in "${modules[@]}"; do
-    (cd "$root/$folder" && quietly npm ci) || { say "npm ci failed in $folder"; status=1; }
+    (cd "$root/$folder" && quietly npm ci --engine-strict) || { say "npm ci failed in $folder; it needs Node.js 26 or later"; status=1; }
 done
 
 [[ ${#promtool[@]} -eq 0 ]] || quietly fetch_promtool || say "promtool could not be fetched"

@@ -15,8 +15,8 @@ run_python() {
 }
 
 run_node() {
-    if ! node -e 'const [major, minor] = process.versions.node.split(".").map(Number); process.exit(major > 18 || (major === 18 && minor >= 19) ? 0 : 1)'; then
-        say "Node.js 18.19 or later is needed; here is $(node --version)"
+    if ! node -e 'process.exit(parseInt(process.versions.node) >= 26 ? 0 : 1)'; then
+        say "Node.js 26 or later is needed; here is $(node --version)"
         exit 1
     fi
 
