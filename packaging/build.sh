@@ -4,7 +4,7 @@
 # Exits unless the SDK that global.json asks for is there. The caller has set root.
 need_sdk() {
     (cd "${root:?}" && dotnet --version) >/dev/null 2>&1 && return
-    echo "${0##*/}: the .NET 10 SDK is needed to build; see https://dotnet.microsoft.com/download (on Debian and Ubuntu: dotnet-sdk-10.0)" >&2
+    echo "${0##*/}: the .NET 11 SDK is needed to build; see https://dotnet.microsoft.com/download (on Debian and Ubuntu: dotnet-sdk-11.0)" >&2
     exit 69
 }
 
@@ -15,7 +15,8 @@ build() {
     log="$(mktemp)"
     # The compiler works for a minute: it should recompile only its hottest code, without profiling, and collect its garbage seldom.
     # It stays for the next build, so it must not inherit a lock.
-    DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1 DOTNET_EnableWriteXorExecute=0 DOTNET_TieredPGO=0 DOTNET_TC_CallCountThreshold=1000 DOTNET_TC_CallCountingDelayMs=0 \
+    DOTNET_CLI_TELEMETRY_OPTOUT=1 ASPIRE_CLI_TELEMETRY_OPTOUT=true DOTNET_NOLOGO=1 \
+        DOTNET_EnableWriteXorExecute=0 DOTNET_TieredPGO=0 DOTNET_TC_CallCountThreshold=1000 DOTNET_TC_CallCountingDelayMs=0 \
         DOTNET_gcServer=0 DOTNET_gcConcurrent=0 DOTNET_GCgen0size=0x10000000 \
         dotnet "$1" -p:RunAnalyzers=false "${@:2}" --configuration Release -verbosity:minimal -terminalLogger:off 2>&1 9>&- </dev/null |
         tee "$log" | sed -unE 's/^  ([A-Za-z0-9.]+) -> .*\.dll$/  built \1/p; s/^  (Determining projects to restore).*/  restoring packages/p; s/^  (compiling ahead of time)$/&/p' >&2

@@ -65,6 +65,9 @@ if [[ ! -x "$built/coterie" ]]; then
     rm -rf "$source"
     mkdir "$source"
     git -C "$root" archive "$commit" | tar -x -C "$source"
+    # Versions up to 0.12.0 are for .NET 10. Today's SDK builds them, and they run on today's runtime unless they include their own.
+    cp "$root/global.json" "$source"
+    echo -p:RollForward=Major -p:TreatWarningsAsErrors=false >"$source/Directory.Build.rsp"
     if $is_packaged; then package; else publish; fi || fail "$1 cannot be built"
     rm -rf "$built"
     mv "$source/built" "$built"

@@ -1,5 +1,4 @@
 using System.Text.Json;
-using System.Text.Json.Serialization.Metadata;
 using Coterie.Clients;
 using Coterie.Clients.Events;
 
@@ -9,7 +8,7 @@ namespace Coterie.Bench;
 internal sealed class CoterieStore(BenchCluster cluster, CoterieClient db) : IComparedStore
 {
     private readonly EventStore<Deposited> _store =
-        new(db, (JsonTypeInfo<Deposited>)JsonSerializerOptions.Default.GetTypeInfo(typeof(Deposited)));
+        new(db, JsonSerializerOptions.Default.GetTypeInfo<Deposited>());
 
     public static async Task<IComparedStore> StartAsync(bool isLeaderBased)
     {

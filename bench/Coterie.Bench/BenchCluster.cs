@@ -146,7 +146,7 @@ internal sealed class BenchCluster : IAsyncDisposable
 
     private async Task WaitForStepAsync(string step)
     {
-        while (JsonDocument.Parse(await _http.GetStringAsync($"http://{_nodes[0].Admin}/api/status")).RootElement.GetProperty("moving") is var moving
+        while (JsonElement.Parse(await _http.GetStringAsync($"http://{_nodes[0].Admin}/api/status")).GetProperty("moving") is var moving
             && (moving.ValueKind == JsonValueKind.Null || moving.GetProperty("step").GetString() != step))
         {
             await Task.Delay(50);
@@ -233,7 +233,7 @@ internal sealed class BenchCluster : IAsyncDisposable
     public async Task<JsonElement> RepairAsync(params string[] options)
     {
         var result = await CoterieCommand.RunAsync(["repair", "--json", "--contact", _nodes[0].Admin.ToString(), .. options]);
-        return result.ExitCode == 0 ? JsonDocument.Parse(result.Output).RootElement : throw new InvalidOperationException(result.Output + result.Error);
+        return result.ExitCode == 0 ? JsonElement.Parse(result.Output) : throw new InvalidOperationException(result.Output + result.Error);
     }
 
     /// <summary>The sum of a metric over all its labels and all running nodes, or the given one.</summary>

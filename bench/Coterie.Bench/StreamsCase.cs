@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Security.Cryptography;
 using System.Text.Json;
-using System.Text.Json.Serialization.Metadata;
 using Coterie.Clients;
 using Coterie.Clients.Events;
 using Coterie.Model;
@@ -36,7 +35,7 @@ internal static class StreamsCase
             await using var cluster = await BenchCluster.StartAsync();
             await cluster.CreateLeaderBasedAsync("led");
             await using var db = new CoterieClient($"Contact Points={cluster.Servers[0]};Default Keyspace={keyspace}");
-            var store = new EventStore<string>(db, (JsonTypeInfo<string>)JsonSerializerOptions.Default.GetTypeInfo(typeof(string)));
+            var store = new EventStore<string>(db, JsonSerializerOptions.Default.GetTypeInfo<string>());
             await store.CreateTableAsync();
             await LongStreamAsync(store, events);
             await RivalsAsync(store);

@@ -5,7 +5,7 @@ var db = builder.AddCoterie("db")
     .WithDataDirectory(".coterie/db")
     .WithInitScript("schema.cql");
 
-// Your projects get the connection string, and start when the cluster is healthy:
-// builder.AddProject<Projects.Api>("api").WithReference(db).WaitFor(db);
+// Your projects get the connection string, and start when the cluster is healthy. The call is in Aspire.Hosting.Dotnet.
+// builder.AddDotnetProject("api", "../Api/Api.csproj").WithReference(db).WaitFor(db);
 
 builder.Build().Run();

@@ -24,7 +24,7 @@ public static class CoterieBuilderExtensions
     /// <example>
     /// <code>
     /// var db = builder.AddCoterie("db").WithNodes(3);
-    /// builder.AddProject&lt;Projects.Api&gt;("api").WithReference(db).WaitFor(db);
+    /// builder.AddDotnetProject("api", "../Api/Api.csproj").WithReference(db).WaitFor(db);
     /// </code>
     /// </example>
     /// <param name="builder">The application.</param>

@@ -55,7 +55,7 @@ internal static partial class AnswerValue
         };
     }
 
-    private static JsonElement Null { get; } = JsonDocument.Parse("null").RootElement;
+    private static JsonElement Null { get; } = JsonElement.Parse("null");
 
     private static byte[] EncodeScalar(string type, string text) => type switch
     {

@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Net;
-using System.Net.Http.Json;
 using Coterie.Clients;
 using Coterie.Clients.Carts;
 using Coterie.Clients.Feeds;

@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
 using System.Text.Json;
-using System.Text.Json.Serialization.Metadata;
 using Coterie.Clients;
 using Coterie.Clients.Events;
 using Coterie.Processes.Fixtures;
@@ -19,7 +18,7 @@ public sealed class SubscriptionServiceTests
         await using var cluster = await PatientCluster.StartAsync(new CoterieClusterOptions { Nodes = 1, InMemory = true, Keyspace = "k" });
         await cluster.ExecuteScriptAsync("CREATE KEYSPACE k WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 1}");
         var (refused, often) = (new ConcurrentBag<int> { 13 }, TimeSpan.FromMilliseconds(25));
-        var json = (JsonTypeInfo<int>)JsonSerializerOptions.Default.GetTypeInfo(typeof(int));
+        var json = JsonSerializerOptions.Default.GetTypeInfo<int>();
         var builder = Microsoft.Extensions.Hosting.Host.CreateEmptyApplicationBuilder(null);
         builder.Configuration["ConnectionStrings:db"] = $"{cluster.ConnectionString};Timeout=90;Connection Timeout=60";
         builder.Services.AddCoterie("db").AddSingleton(refused)
@@ -58,7 +57,7 @@ public sealed class SubscriptionServiceTests
         builder.Configuration["Sums:FormerNames:old"] = "new";
         builder.Services.AddCoterie("db").AddSingleton(handler)
             .AddCoterieSubscription<int, Hanging>("hangs", (store, name) => new(store, name) { Interval = often, MaxLag = often })
-            .AddCoterieEventStore((JsonTypeInfo<int>)JsonSerializerOptions.Default.GetTypeInfo(typeof(int)), "t").BindConfiguration("Sums");
+            .AddCoterieEventStore(JsonSerializerOptions.Default.GetTypeInfo<int>(), "t").BindConfiguration("Sums");
         using var host = builder.Build();
         var events = Assert.IsType<EventStore<int>>(host.Services.GetRequiredService<IEventStore<int>>());
         Assert.Equal((1, "new"), (events.Shards, events.FormerNames!["old"]));

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Net.Http.Json;
 using Bank;
 using Coterie.Clients.Events;
 using Coterie.Processes.Fixtures;

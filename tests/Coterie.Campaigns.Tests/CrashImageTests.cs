@@ -54,7 +54,7 @@ public sealed class CrashImageTests
         var place = Directory.CreateTempSubdirectory("coterie-scrub-").FullName;
         Assert.Equal(1, await new CrashCampaign(options, output, new StringWriter(), static _ => { }, place).RunAsync());
         Directory.Delete(place, recursive: true);
-        var failures = JsonDocument.Parse(output.ToString()).RootElement.GetProperty("failures").EnumerateArray().Select(static failure => failure.GetString()!).ToList();
+        var failures = JsonElement.Parse(output.ToString()).GetProperty("failures").EnumerateArray().Select(static failure => failure.GetString()!).ToList();
         Assert.All(failures, static failure => Assert.Contains("the scrub says nothing", failure, StringComparison.Ordinal));
     }
 
@@ -102,7 +102,7 @@ public sealed class CrashImageTests
         var output = new StringWriter();
         var options = CampaignOptions.Parse(["--crash-images", $"{images}", "--seeds", $"{seed}", "--json"], out _)!;
         Assert.True(await new CrashCampaign(options, output, new StringWriter()).RunAsync() == 0, output.ToString());
-        return JsonDocument.Parse(output.ToString()).RootElement;
+        return JsonElement.Parse(output.ToString());
     }
 
     private static async Task<MemoryEngine> StoreWith(IEnumerable<int> numbers)

@@ -113,6 +113,6 @@ public sealed class SeedCampaignTests : IDisposable
         var options = CampaignOptions.Parse(arguments, out var problem);
         Assert.Equal("", problem);
         var status = new SeedCampaign(options!, output, progress).Run(TestContext.Current.CancellationToken);
-        return (status, JsonDocument.Parse(output.ToString()).RootElement);
+        return (status, JsonElement.Parse(output.ToString()));
     }
 }

@@ -1,6 +1,5 @@
 using System.Collections;
 using System.Net;
-using System.Net.Http.Json;
 using System.Text.Json.Nodes;
 using System.Threading.Channels;
 using Coterie.Host.Configuration;

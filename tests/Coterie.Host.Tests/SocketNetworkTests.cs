@@ -271,7 +271,7 @@ public abstract class SocketNetworkTests(int loops) : IDisposable
         {
             // The kernel buffers a few MiB on loopback, far less than this loop writes.
             var flush = client.Output.WriteAsync(block).AsTask();
-            blocked = await Task.WhenAny(flush, Task.Delay(500)) != flush;
+            blocked = await Record.ExceptionAsync(() => flush.WaitAsync(TimeSpan.FromMilliseconds(500))) is TimeoutException;
         }
 
         Assert.True(blocked);

@@ -13,12 +13,12 @@ internal static class SampleCompiler
         global using System.IO;
         global using System.Linq;
         global using System.Net.Http;
+        global using System.Net.Http.Json;
         global using System.Threading;
         global using System.Threading.Tasks;
         """;
 
     private const string WebSdk = ConsoleSdk + """
-        global using System.Net.Http.Json;
         global using Microsoft.AspNetCore.Builder;
         global using Microsoft.AspNetCore.Hosting;
         global using Microsoft.AspNetCore.Http;
@@ -29,12 +29,9 @@ internal static class SampleCompiler
         global using Microsoft.Extensions.Logging;
         """;
 
-    /// <summary>Aspire's SDK also generates a class for each project that the app host references.</summary>
     private const string AspireSdk = ConsoleSdk + """
         global using Aspire.Hosting;
         global using Aspire.Hosting.ApplicationModel;
-        namespace Projects;
-        class Api : IProjectMetadata { public string ProjectPath => ""; }
         """;
 
     private static readonly MetadataReference[] References =

@@ -16,7 +16,7 @@ project() {
     cat >"$1/$1.csproj" <<END
 <Project Sdk="$2">
   <PropertyGroup>
-    <TargetFramework>net10.0</TargetFramework><OutputType>Exe</OutputType><ImplicitUsings>enable</ImplicitUsings><Nullable>enable</Nullable>
+    <TargetFramework>net11.0</TargetFramework><OutputType>Exe</OutputType><ImplicitUsings>enable</ImplicitUsings><Nullable>enable</Nullable>
     <TreatWarningsAsErrors>true</TreatWarningsAsErrors><InvariantGlobalization>true</InvariantGlobalization>
     <RestoreAdditionalProjectSources>$root/artifacts/packages</RestoreAdditionalProjectSources>
   </PropertyGroup>
@@ -66,7 +66,7 @@ test -z "$(find guide/bin -name '*.so' -o -name 'Coterie.*.dll' ! -name 'Coterie
 
 code "$guide/aspnet-core.md" csharp 1 | project web Microsoft.NET.Sdk.Web Coterie.AspNetCore
 dotnet build web --verbosity quiet
-web/bin/Debug/net10.0/web --urls http://127.0.91.1:5080 --ConnectionStrings:shop='Contact Points=127.0.91.1;Default Keyspace=guide' >web.log &
+web/bin/Debug/net11.0/web --urls http://127.0.91.1:5080 --ConnectionStrings:shop='Contact Points=127.0.91.1;Default Keyspace=guide' >web.log &
 trap 'jobs -p | xargs kill' EXIT
 within 60 curl --silent --fail --noproxy '*' http://127.0.91.1:5080/health
 prints '[]' curl --silent --fail --noproxy '*' http://127.0.91.1:5080/orders/nobody

@@ -99,7 +99,7 @@ if [[ "${1:-}" != --inside ]]; then
     cat >program/program.csproj <<END
 <Project Sdk="Microsoft.NET.Sdk">
   <PropertyGroup>
-    <TargetFramework>net10.0</TargetFramework>
+    <TargetFramework>net11.0</TargetFramework>
     <OutputType>Exe</OutputType>
     <ImplicitUsings>enable</ImplicitUsings>
     <Nullable>enable</Nullable>
@@ -132,7 +132,7 @@ END
     check "they bring it no AWS SDK" test "$(grep -c AWSSDK program/obj/project.assets.json)" = 0
     abort_program() {
         mkdir aborted
-        TMPDIR="$folder/aborted" timeout 300 program/bin/Debug/net10.0/program "$folder/tool/coterie" abort >program.log 2>&1
+        TMPDIR="$folder/aborted" timeout 300 program/bin/Debug/net11.0/program "$folder/tool/coterie" abort >program.log 2>&1
         [[ $? -eq 137 ]] && grep -w tea program.log || { cat program.log; return 1; }
         within 30 bash -c '! compgen -G "aborted/coterie-testing-*"'
     }

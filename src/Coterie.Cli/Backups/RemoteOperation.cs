@@ -30,7 +30,7 @@ internal sealed class RemoteOperation(AdminClient client, IPEndPoint contact)
             var reason = refused.Status == (int)HttpStatusCode.RequestEntityTooLarge
                 ? "so many names do not fit into one request: name fewer at once"
                 : refused.Reason;
-            await Console.Error.WriteLineAsync($"coterie: {reason}");
+            Console.Error.WriteLine($"coterie: {reason}");
             return null;
         }
     }

@@ -30,7 +30,7 @@ internal static class CheckedBench
             });
             foreach (var wrong in findings.Lost.Select(static lost => $"LOST: {lost}").Concat(findings.Returned.Select(static returned => $"reappeared: {returned}")).Take(20))
             {
-                await Console.Error.WriteLineAsync($"coterie: {wrong}");
+                Console.Error.WriteLine($"coterie: {wrong}");
             }
 
             if (!findings.IsRight)
@@ -43,7 +43,7 @@ internal static class CheckedBench
         }
         catch (Exception e) when (e is IOException or CqlErrorException or FormatException)
         {
-            await Console.Error.WriteLineAsync($"coterie: {e.Message}");
+            Console.Error.WriteLine($"coterie: {e.Message}");
             return e is IOException ? ExitCodes.Unavailable : ExitCodes.Failure;
         }
     }

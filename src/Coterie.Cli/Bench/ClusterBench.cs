@@ -20,7 +20,7 @@ internal static class ClusterBench
                 var filled = new LoadLoop(options with { Rate = null, Consistency = ConsistencyLevel.Quorum }).Fill(cancellationToken);
                 if (filled.Errors.Count > 0)
                 {
-                    await Console.Error.WriteLineAsync($"coterie: filling the table failed: {string.Join(", ", filled.Errors.Select(error => $"{error.Value} {error.Key}"))}");
+                    Console.Error.WriteLine($"coterie: filling the table failed: {string.Join(", ", filled.Errors.Select(error => $"{error.Value} {error.Key}"))}");
                     return ExitCodes.Failure;
                 }
             }
@@ -32,7 +32,7 @@ internal static class ClusterBench
         }
         catch (Exception e) when (e is IOException or CqlErrorException or FormatException)
         {
-            await Console.Error.WriteLineAsync($"coterie: {e.Message}");
+            Console.Error.WriteLine($"coterie: {e.Message}");
             return e is IOException ? ExitCodes.Unavailable : ExitCodes.Failure;
         }
     }

@@ -37,7 +37,7 @@ internal static class LimitBench
         }
         catch (Exception e) when (e is IOException or TimeoutException or SocketException)
         {
-            await Console.Error.WriteLineAsync($"coterie: {e.Message}");
+            Console.Error.WriteLine($"coterie: {e.Message}");
             return ExitCodes.Failure;
         }
     }

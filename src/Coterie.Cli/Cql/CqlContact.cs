@@ -46,12 +46,12 @@ internal sealed class CqlContact
         }
         catch (TlsNotSpokenException e)
         {
-            await Console.Error.WriteLineAsync($"coterie: {e.Message}");
+            Console.Error.WriteLine($"coterie: {e.Message}");
             return await FailAsync("set Cql:Tls on its nodes, or leave out --authority to connect unencrypted", ExitCodes.Unavailable);
         }
         catch (IOException e)
         {
-            await Console.Error.WriteLineAsync($"coterie: {e.Message}");
+            Console.Error.WriteLine($"coterie: {e.Message}");
             var tls = server?.Trust is null ? "; if it requires TLS, name its authority with --authority FILE" : "";
             return await FailAsync(Contact.Hint(server?.Address, Deployment.Here) + tls, ExitCodes.Unavailable);
         }

@@ -66,7 +66,7 @@ internal sealed class CqlShell(CqlServer server, ConsistencyLevel level, ShellOu
             var begun = Stopwatch.GetTimestamp();
             foreach (var option in await ForeignSchema.RunAsync(step.Text, text => RunStatementAsync(text, cancellationToken)))
             {
-                await Console.Error.WriteLineAsync($"note: {option.Owner}: left out {option.Name} = {option.Value}: {option.Reason}");
+                Console.Error.WriteLine($"note: {option.Owner}: left out {option.Name} = {option.Value}: {option.Reason}");
             }
 
             return !_showsElapsed || Say($"({(long)Stopwatch.GetElapsedTime(begun).TotalMilliseconds} ms elapsed)");

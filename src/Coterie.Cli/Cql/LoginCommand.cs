@@ -20,14 +20,14 @@ internal static partial class LoginCommand
 
     private static async Task<string> AskAsync(Keyboard keyboard, CancellationToken cancellationToken)
     {
-        await Console.Out.WriteAsync("Password: ");
+        Console.Out.Write("Password: ");
         var typed = "";
         while (await keyboard.ReadAsync(cancellationToken) is { Action: not (KeyAction.Enter or KeyAction.EndOfInput) } key)
         {
             typed = key.Action == KeyAction.Backspace ? typed[..Math.Max(0, typed.Length - 1)] : typed + key.Text;
         }
 
-        await Console.Out.WriteLineAsync();
+        Console.Out.WriteLine();
         return typed;
     }
 

@@ -126,7 +126,7 @@ internal static class DevCommand
         if (taken.Count > 0)
         {
             taken.ForEach(problem => Console.Error.WriteLine($"coterie: {problem}"));
-            await Console.Error.WriteLineAsync("coterie: stop what is running there, or start elsewhere: coterie dev --address 127.0.1.1 --data DIR");
+            Console.Error.WriteLine("coterie: stop what is running there, or start elsewhere: coterie dev --address 127.0.1.1 --data DIR");
             return ExitCodes.Configuration;
         }
 
@@ -164,7 +164,7 @@ internal static class DevCommand
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            await Console.Error.WriteLineAsync($"coterie: {e.Message}");
+            Console.Error.WriteLine($"coterie: {e.Message}");
             return ExitCodes.Configuration;
         }
 

@@ -305,8 +305,7 @@ internal sealed class DevSupervisor(ImmutableArray<DevNode> plan, bool restart, 
         try
         {
             NodeSignals.Send(process, NodeSignal.Terminate);
-            var ended = HandStarted.WaitForExitAsync(process);
-            if (await Task.WhenAny(ended, Task.Delay(StopTimeout)) != ended)
+            if (!await EndsInTimeAsync(HandStarted.WaitForExitAsync(process)))
             {
                 NodeSignals.Send(process, NodeSignal.Kill);
             }
@@ -317,11 +316,17 @@ internal sealed class DevSupervisor(ImmutableArray<DevNode> plan, bool restart, 
         }
     }
 
+    private static async Task<bool> EndsInTimeAsync(Task ended)
+    {
+        await ended.WaitAsync(StopTimeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return ended.IsCompleted;
+    }
+
     private async Task StopOwnAsync()
     {
         foreach (var process in _running.Values.ToList())
         {
-            if (await Task.WhenAny(process.Ended, Task.Delay(StopTimeout)) != process.Ended)
+            if (!await EndsInTimeAsync(process.Ended))
             {
                 Say($"{process.Node.Name} did not stop within {StopTimeout.TotalSeconds} s and is being killed");
                 process.Kill();

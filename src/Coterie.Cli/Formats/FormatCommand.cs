@@ -86,7 +86,7 @@ internal static class FormatCommand
         }
         catch (AdminRefusedException refusal) when (!refusal.IsOfAccess)
         {
-            await Console.Error.WriteLineAsync($"coterie: {refusal.Reason}");
+            Console.Error.WriteLine($"coterie: {refusal.Reason}");
             return ExitCodes.Failure;
         }
     }

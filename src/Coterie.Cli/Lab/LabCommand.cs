@@ -196,7 +196,7 @@ internal static class LabCommand
     {
         if (settings.Fault is null && !await WarmUpAsync(cluster, settings, output, stop))
         {
-            await Console.Error.WriteLineAsync("coterie: the writes of the warm-up failed verification, before any fault");
+            Console.Error.WriteLine("coterie: the writes of the warm-up failed verification, before any fault");
             return false;
         }
 

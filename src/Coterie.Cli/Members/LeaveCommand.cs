@@ -66,7 +66,7 @@ internal static class LeaveCommand
             var status = await client.GetAsync(contact, "/api/status", AdminJson.Default.StatusReport, cancellationToken);
             if (NamedNode.Find(status.Nodes, named) is not { } node)
             {
-                await Console.Error.WriteLineAsync($"coterie: {NamedNode.Unknown(status.Nodes, named)}. {Gone}");
+                Console.Error.WriteLine($"coterie: {NamedNode.Unknown(status.Nodes, named)}. {Gone}");
                 return ExitCodes.Failure;
             }
 
@@ -81,7 +81,7 @@ internal static class LeaveCommand
         }
         catch (IOException) when (named is null)
         {
-            await Console.Error.WriteLineAsync($"coterie: {Gone}");
+            Console.Error.WriteLine($"coterie: {Gone}");
             throw;
         }
     }

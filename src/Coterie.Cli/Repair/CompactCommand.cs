@@ -42,14 +42,14 @@ internal static class CompactCommand
         var exitCode = ExitCodes.Success;
         foreach (var node in only is null ? nodes : [only])
         {
-            await console.Output.WriteLineAsync($"{node.Label}: compacting");
+            console.Output.WriteLine($"{node.Label}: compacting");
             if (await CompactAsync(client, new AdminTarget(contact, node), cancellationToken) is { } problem)
             {
                 exitCode = await FailAsync($"{node.Label}: {problem}");
             }
             else
             {
-                await console.Output.WriteLineAsync($"{node.Label}: done");
+                console.Output.WriteLine($"{node.Label}: done");
             }
         }
 
@@ -57,7 +57,7 @@ internal static class CompactCommand
 
         async Task<int> FailAsync(string reason)
         {
-            await console.Error.WriteLineAsync($"coterie: {reason}");
+            console.Error.WriteLine($"coterie: {reason}");
             return ExitCodes.Failure;
         }
     }

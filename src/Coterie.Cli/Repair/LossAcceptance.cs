@@ -16,14 +16,14 @@ internal sealed class LossAcceptance(AdminClient client, IPEndPoint contact)
         var status = await client.GetAsync(contact, "/api/status", AdminJson.Default.StatusReport, cancellationToken);
         if (NamedNode.Find(status.Nodes, named) is not { } gone)
         {
-            await Console.Error.WriteLineAsync($"coterie: {NamedNode.Unknown(status.Nodes, named)}");
+            Console.Error.WriteLine($"coterie: {NamedNode.Unknown(status.Nodes, named)}");
             return ExitCodes.Failure;
         }
 
         var others = status.Nodes.Where(node => node.Id != gone.Id).ToList();
         if (await AliveAccordingToAsync(gone, [gone, .. others], cancellationToken) is { } witness)
         {
-            await Console.Error.WriteLineAsync($"coterie: {NamedNode.Describe(gone)} is not lost: {witness}; nothing was given up");
+            Console.Error.WriteLine($"coterie: {NamedNode.Describe(gone)} is not lost: {witness}; nothing was given up");
             return ExitCodes.Failure;
         }
 

@@ -65,7 +65,7 @@ internal static class RepairCommand
         var status = await client.GetAsync(contact, "/api/status", AdminJson.Default.StatusReport, cancellationToken);
         if (Unknown(status, request) is { } unknown)
         {
-            await Console.Error.WriteLineAsync($"coterie: {unknown}");
+            Console.Error.WriteLine($"coterie: {unknown}");
             return ExitCodes.Failure;
         }
 
@@ -80,7 +80,7 @@ internal static class RepairCommand
         }
         catch (OperationCanceledException)
         {
-            await Console.Error.WriteLineAsync(DescribeInterruption(repair.State));
+            Console.Error.WriteLine(DescribeInterruption(repair.State));
             return ExitCodes.Failure;
         }
 

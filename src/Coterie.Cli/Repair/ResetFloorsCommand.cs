@@ -36,7 +36,7 @@ internal static class ResetFloorsCommand
         }
         catch (AdminRefusedException refusal) when (!refusal.IsOfAccess)
         {
-            await Console.Error.WriteLineAsync($"coterie: {refusal.Reason}");
+            Console.Error.WriteLine($"coterie: {refusal.Reason}");
             return ExitCodes.Failure;
         }
     }

@@ -50,19 +50,19 @@ internal static class RoleCommand
             Console.WriteLine($"{request.Name} can log in with this password{(answer.Superuser ? ", and is a superuser" : "")}.");
             if (answer.Warning is { } warning)
             {
-                await Console.Error.WriteLineAsync($"coterie: {warning}");
+                Console.Error.WriteLine($"coterie: {warning}");
             }
 
             return ExitCodes.Success;
         }
         catch (AdminRefusedException refusal)
         {
-            await Console.Error.WriteLineAsync($"coterie: {refusal.Reason}");
+            Console.Error.WriteLine($"coterie: {refusal.Reason}");
             return ExitCodes.Failure;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            await Console.Error.WriteLineAsync($"coterie: {e.Message}");
+            Console.Error.WriteLine($"coterie: {e.Message}");
             return ExitCodes.Unavailable;
         }
     }

@@ -52,7 +52,7 @@ internal static class SnapshotCommand
         {
             if (NamedNode.Find(nodes, named) is not { } only)
             {
-                await Console.Error.WriteLineAsync($"coterie: the cluster has no node {named}; its nodes are {string.Join(", ", nodes.Select(static one => one.Label))}");
+                Console.Error.WriteLine($"coterie: the cluster has no node {named}; its nodes are {string.Join(", ", nodes.Select(static one => one.Label))}");
                 return ExitCodes.Failure;
             }
 
@@ -71,7 +71,7 @@ internal static class SnapshotCommand
         // Nodes restored to different epochs could each decide the next epoch differently, leaving the cluster with two schemas.
         if (task.IsTake && before.Concat(await EpochsAsync(client, contact, nodes, cancellationToken)).Distinct().Count() > 1)
         {
-            await Console.Error.WriteLineAsync($"coterie: the schema changed during the snapshot, so it must not be restored: run coterie snapshot --clear {task.Name}, and take another");
+            Console.Error.WriteLine($"coterie: the schema changed during the snapshot, so it must not be restored: run coterie snapshot --clear {task.Name}, and take another");
             return ExitCodes.Failure;
         }
 

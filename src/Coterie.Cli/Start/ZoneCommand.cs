@@ -29,7 +29,7 @@ internal static class ZoneCommand
         {
             if (!Uri.TryCreate(result.GetValue(url), UriKind.Absolute, out var address) || address.Scheme != Uri.UriSchemeHttps)
             {
-                await Console.Error.WriteLineAsync($"coterie: '{result.GetValue(url)}' is not an https URL");
+                Console.Error.WriteLine($"coterie: '{result.GetValue(url)}' is not an https URL");
                 return ExitCodes.Usage;
             }
 
@@ -45,7 +45,7 @@ internal static class ZoneCommand
             catch (Exception e) when (e is IOException or UnauthorizedAccessException or HttpRequestException or JsonException
                 or FormatException or InvalidOperationException or TaskCanceledException { InnerException: TimeoutException })
             {
-                await Console.Error.WriteLineAsync($"coterie: cannot get the zone of {address}: {e.GetBaseException().Message}");
+                Console.Error.WriteLine($"coterie: cannot get the zone of {address}: {e.GetBaseException().Message}");
                 return ExitCodes.Unavailable;
             }
         });

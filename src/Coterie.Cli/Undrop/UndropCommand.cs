@@ -71,7 +71,7 @@ internal static class UndropCommand
         }
         catch (AdminRefusedException refusal) when (!refusal.IsOfAccess)
         {
-            await Console.Error.WriteLineAsync($"coterie: {refusal.Reason}");
+            Console.Error.WriteLine($"coterie: {refusal.Reason}");
             return ExitCodes.Failure;
         }
     }

@@ -3,6 +3,8 @@ using Microsoft.AspNetCore.Components.Server.Circuits;
 
 namespace Coterie.WebConsole.Access;
 
+#pragma warning disable BL0013 // A circuit keeps its first session, and the timer below notices when that ends.
+
 /// <summary>Binds a Blazor circuit to its session, keeps the session alive, and ignores input once the session has ended.</summary>
 internal sealed class VisitorCircuit(Visitor visitor, Sessions sessions, AuthenticationStateProvider who, TimeProvider time) : CircuitHandler, IDisposable
 {

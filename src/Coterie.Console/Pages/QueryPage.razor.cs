@@ -121,7 +121,16 @@ public sealed partial class QueryPage
     private async Task SuggestAsync(bool asked)
     {
         var turn = ++_turn;
-        var caret = await Browser.InvokeAsync<int>("coterieQuery.caret", _leaving.Token, "statement");
+        int caret;
+        try
+        {
+            caret = await Browser.InvokeAsync<int>("coterieQuery.caret", _leaving.Token, "statement");
+        }
+        catch (JSDisconnectedException)
+        {
+            return;
+        }
+
         var schema = await SchemaAsync();
         if (turn != _turn)
         {
@@ -155,7 +164,14 @@ public sealed partial class QueryPage
         _statement = $"{_statement[..start]}{text}{_statement[Math.Min(_caret, _statement.Length)..]}";
         _caret = start + text.Length;
         Close();
-        await Browser.InvokeVoidAsync("coterieQuery.write", _leaving.Token, "statement", _statement, _caret);
+        try
+        {
+            await Browser.InvokeVoidAsync("coterieQuery.write", _leaving.Token, "statement", _statement, _caret);
+        }
+        catch (JSDisconnectedException)
+        {
+            // The page has been closed.
+        }
     }
 
     private void Close()

@@ -50,7 +50,6 @@ public sealed partial class QuorumPage
         _resting.Dispose();
         _resting = new CancellationTokenSource();
         var resting = _resting.Token;
-        StateHasChanged();
         try
         {
             await Task.Delay(Rest, Time, resting);

@@ -93,7 +93,7 @@ public static partial class NodeHost
         // Print these lines only after the log has been flushed, so that they come last.
         foreach (var line in last)
         {
-            await Console.Error.WriteLineAsync($"coterie: {line}");
+            Console.Error.WriteLine($"coterie: {line}");
         }
 
         return exitCode;

@@ -49,7 +49,7 @@ internal sealed class StartCheck
             check.Nodes.ForEach(node => check.CheckMachine(node.Targets));
             if (check.IsWaiting && $"waiting for the network: {string.Join("; ", check.Problems.Distinct())}" is var line && line != shown)
             {
-                await Console.Error.WriteLineAsync($"coterie: warning: {line}");
+                Console.Error.WriteLine($"coterie: warning: {line}");
                 ServiceManager.Status(shown = line);
             }
 

@@ -29,7 +29,7 @@ internal struct UniformSource
     public void Fill(Span<double> values)
     {
         var (a, b, c, d) = (_a, _b, _c, _d);
-        foreach (ref var value in values)
+        for (var i = 0; i < values.Length; i++)
         {
             var next = ulong.RotateLeft(a + d, 23) + a;
             var shifted = b << 17;
@@ -39,7 +39,7 @@ internal struct UniformSource
             a ^= d;
             c ^= shifted;
             d = ulong.RotateLeft(d, 45);
-            value = ((long)(next >> 11) + 1) * ToUnit;
+            values[i] = ((long)(next >> 11) + 1) * ToUnit;
         }
 
         (_a, _b, _c, _d) = (a, b, c, d);

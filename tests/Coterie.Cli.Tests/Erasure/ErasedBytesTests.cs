@@ -22,7 +22,7 @@ public sealed class ErasedBytesTests : IAsyncLifetime
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
-    private static JsonTypeInfo<Note> Json => (JsonTypeInfo<Note>)JsonSerializerOptions.Default.GetTypeInfo(typeof(Note));
+    private static JsonTypeInfo<Note> Json => JsonSerializerOptions.Default.GetTypeInfo<Note>();
 
     public async ValueTask InitializeAsync()
     {

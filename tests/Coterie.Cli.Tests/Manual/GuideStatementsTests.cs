@@ -1,5 +1,4 @@
 using System.Text.Json;
-using System.Text.Json.Serialization.Metadata;
 using Coterie.Clients;
 using Coterie.Clients.Events;
 using Coterie.Testing;
@@ -25,7 +24,7 @@ public sealed class GuideStatementsTests
 
         await using var db = new CoterieClient($"{cluster.ConnectionString};Default Keyspace=k;Timeout=90");
         var store = new EventStore<JsonElement>(
-            db, (JsonTypeInfo<JsonElement>)JsonSerializerOptions.Default.GetTypeInfo(typeof(JsonElement)));
+            db, JsonSerializerOptions.Default.GetTypeInfo<JsonElement>());
         var first = await store.ReadAsync("ann", 1, Cancel).SingleAsync(Cancel);
         Assert.Equal(1, await store.AppendAsync("ann", [first.Data], null, first.AppendId, Cancel));
         Assert.Equal(2, await store.AppendAsync("ann", [first.Data], expectedVersion: 1, null, Cancel));

@@ -52,7 +52,7 @@ public abstract class EventFixture(Database database, bool isLeaderBased) : IAsy
         return Db?.DisposeAsync() ?? ValueTask.CompletedTask;
     }
 
-    protected static JsonTypeInfo<T> JsonOf<T>() => (JsonTypeInfo<T>)JsonSerializerOptions.Default.GetTypeInfo(typeof(T));
+    protected static JsonTypeInfo<T> JsonOf<T>() => JsonSerializerOptions.Default.GetTypeInfo<T>();
 
     /// <summary>Appends an event as another program would.</summary>
     protected Task<long> AppendJsonAsync(string stream, string json) =>

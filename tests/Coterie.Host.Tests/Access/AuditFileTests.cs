@@ -24,7 +24,7 @@ public sealed class AuditFileTests : IDisposable
         await WriteAsync(path, new AuditEvent(AuditKind.LoginRefused, "ann\n\"", From, "wrong"), new AuditEvent(AuditKind.Changed, null, From, new string('x', 1 << 20)));
         await WriteAsync(path, new AuditEvent(AuditKind.Login, "ann", From, ""));
 
-        var lines = (await File.ReadAllLinesAsync(path)).Select(static line => JsonDocument.Parse(line).RootElement).ToList();
+        var lines = (await File.ReadAllLinesAsync(path)).Select(static line => JsonElement.Parse(line)).ToList();
         Assert.Equal(["LoginRefused", "Changed", "Login"], lines.Select(static line => line.GetProperty("event").GetString()));
         Assert.Equal(("ann\n\"", "10.0.0.9:4711"), (lines[0].GetProperty("role").GetString(), lines[0].GetProperty("from").GetString()));
         Assert.InRange(lines[1].GetProperty("text").GetString()!.Length, 1_000, 20_000);

@@ -93,7 +93,8 @@ internal sealed partial class CoterieProcess : IAsyncDisposable
         {
             // Closing standard input asks the process to stop. If it does not, it is killed with its children.
             _process.StandardInput.Close();
-            if (await Task.WhenAny(_process.WaitForExitAsync(), Task.Delay(TimeSpan.FromSeconds(15))) is { IsCompleted: true } && !_process.HasExited)
+            await _process.WaitForExitAsync().WaitAsync(TimeSpan.FromSeconds(15)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (!_process.HasExited)
             {
                 _process.Kill(entireProcessTree: true);
             }

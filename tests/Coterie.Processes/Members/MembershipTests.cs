@@ -189,7 +189,7 @@ public sealed class MembershipTests : IDisposable
         await client.EventuallyAsync("INSERT INTO bank.accounts (k, v) VALUES (1, 100)", ConsistencyLevel.Quorum);
         await Until.TrueAsync(
             "the survivor has the row",
-            async () => (await client.AskAsync("SELECT v FROM bank.accounts", ConsistencyLevel.One)).Rows.Any());
+            async () => (await client.AskAsync("SELECT v FROM bank.accounts", ConsistencyLevel.One)).Rows.Count > 0);
         Assert.Contains("nothing to take over", (await AskAsync("take-over", nodes[2])).Output, StringComparison.Ordinal);
 
         one.Signal(PosixSignalNumber.Kill);

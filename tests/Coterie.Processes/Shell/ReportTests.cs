@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Net.Http.Json;
 using System.Net;
 using System.Net.Sockets;
 using System.Text.Json.Nodes;

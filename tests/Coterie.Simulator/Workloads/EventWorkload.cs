@@ -35,7 +35,7 @@ public sealed class EventWorkload(SimulatedCluster cluster, string keyspace, Tim
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan RunningSpan = TimeSpan.FromSeconds(12);
     private static readonly TimeSpan PausedSpan = TimeSpan.FromSeconds(6);
-    private static readonly JsonTypeInfo<int> Json = (JsonTypeInfo<int>)JsonSerializerOptions.Default.GetTypeInfo(typeof(int));
+    private static readonly JsonTypeInfo<int> Json = JsonSerializerOptions.Default.GetTypeInfo<int>();
 
     private readonly DotNetClients _clients = new(cluster, ClientKind.DotNet, keyspace) { Settings = "Local Datacenter=dc1" };
     private readonly Random _random = cluster.Simulation.RandomStream("events");

@@ -1,5 +1,4 @@
 using System.Text.Json;
-using System.Text.Json.Serialization.Metadata;
 using Coterie.Clients;
 using Coterie.Clients.Events;
 using Coterie.Simulator.Cluster;
@@ -15,7 +14,7 @@ internal sealed class EventWriters(SimulatedCluster cluster, Random random, Even
     private static readonly Aggregate<Totals, int> Summed =
         new(static () => new(0, 0), static (totals, data) => new(totals.Count + 1, totals.Sum + data))
         {
-            Snapshots = new("totals", 1, (JsonTypeInfo<Totals>)JsonSerializerOptions.Default.GetTypeInfo(typeof(Totals))) { Every = 3 },
+            Snapshots = new("totals", 1, JsonSerializerOptions.Default.GetTypeInfo<Totals>()) { Every = 3 },
         };
 
     private readonly Dictionary<int, (string Stream, long Version)> _acknowledged = [];

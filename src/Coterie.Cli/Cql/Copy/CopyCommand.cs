@@ -32,7 +32,7 @@ internal sealed class CopyCommand(CqlServer server, ConsistencyLevel level, stri
         var table = await CopyTable.ReadAsync(connection, keyspace, statement.Table, interrupt.Token);
         if (statement.Options.GetValueOrDefault("RATEFILE") is { Length: > 0 })
         {
-            await Console.Error.WriteLineAsync("RATEFILE is not written: the rate goes to standard error");
+            Console.Error.WriteLine("RATEFILE is not written: the rate goes to standard error");
         }
 
         return statement.IsImport ? await ImportAsync(statement, table, interrupt.Token) : await ExportAsync(statement, table, interrupt.Token);
@@ -131,14 +131,14 @@ internal sealed class CopyCommand(CqlServer server, ConsistencyLevel level, stri
             await export.RunAsync(write => FilePath.WriteWholeAsync(files++ == 0 ? path : $"{path}.{files - 1}", write), cancellationToken);
             if (statement.Options.ContainsKey("MAXOUTPUTSIZE") && File.Exists($"{path}.{files}"))
             {
-                await Console.Error.WriteLineAsync($"warning: {path}.{files} and any later files are not part of this export");
+                Console.Error.WriteLine($"warning: {path}.{files} and any later files are not part of this export");
             }
         }
 
         progress.Finish("written");
         if (export.Formulas > 0)
         {
-            await Console.Error.WriteLineAsync(string.Create(
+            Console.Error.WriteLine(string.Create(
                 CultureInfo.InvariantCulture,
                 $"{export.Formulas:N0} {(export.Formulas == 1 ? "cell begins" : "cells begin")} with =, +, - or @, which a spreadsheet "
                     + $"takes for a formula. To keep such cells as text, use ESCAPEFORMULAS = true with both TO and FROM."));

@@ -17,7 +17,7 @@ internal static class Script
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException)
         {
             var reason = Directory.Exists(path) ? "it is a directory" : File.Exists(path) ? e.Message : "there is no such file";
-            await Console.Error.WriteLineAsync($"cannot read '{path}': {reason}");
+            Console.Error.WriteLine($"cannot read '{path}': {reason}");
             return false;
         }
     }
@@ -34,7 +34,7 @@ internal static class Script
         }
         catch (DecoderFallbackException e)
         {
-            await Console.Error.WriteLineAsync(
+            Console.Error.WriteLine(
                 $"{file ?? "the script"} is not UTF-8 or UTF-16: it has the bytes {Convert.ToHexString(e.BytesUnknown ?? [])}. "
                     + "Save it as UTF-8. Nothing from that statement on was run.");
             return false;
@@ -53,7 +53,7 @@ internal static class Script
             count++;
             if (!await shell.RunAsync(step, cancellationToken))
             {
-                await Console.Error.WriteLineAsync(
+                Console.Error.WriteLine(
                     $"in statement {count}{(file is null ? "" : $" of {file}")}, "
                         + $"starting on line {step.Statement.Line}: {step.Shown}");
                 return false;

@@ -61,7 +61,7 @@ internal sealed class TrialService(ConsoleCluster cluster, Predictions predictio
         _run?.Stop();
 
         // Limit the wait: if the cluster is down too, dropping the keyspace gets no reply.
-        await Task.WhenAny(_work, Task.Delay(TrialLimits.LeavingTimeout, time));
+        await _work.WaitAsync(TrialLimits.LeavingTimeout, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (_work.IsCompleted)
         {
             _run?.Dispose();

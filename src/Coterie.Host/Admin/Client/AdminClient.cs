@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Net;
-using System.Net.Http.Json;
 using System.Security.Authentication;
 using System.Text.Json.Serialization.Metadata;
 using Coterie.Clients.Cql;
