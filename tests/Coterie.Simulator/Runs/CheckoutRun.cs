@@ -25,6 +25,14 @@ public sealed record CheckoutRun : WorkloadRun
         workload.Start(Replication);
         return new(workload.Stop, report =>
         {
+            if (!workload.HasOrder)
+            {
+                // The faults may have left no quorum for conditional writes at any time. The healed cluster must take an order.
+                workload.StartDevices();
+                cluster.Simulation.RunUntil(() => workload.HasOrder, HealLimit);
+                workload.Stop();
+            }
+
             cluster.Simulation.RunFor(TimeSpan.FromSeconds(10));
             report.Wrong = workload.Check(LosesDisks);
             (report.Succeeded, report.Failed) = (workload.Succeeded, workload.Failed);

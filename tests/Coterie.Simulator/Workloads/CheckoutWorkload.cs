@@ -40,23 +40,33 @@ public sealed class CheckoutWorkload(SimulatedCluster cluster, string keyspace, 
     private SimulatedProcess _supervisor = null!;
     private int _additions;
     private int _checkouts = 1;
+    private bool _isStopped;
 
     public int Succeeded { get; private set; }
 
     public int Failed { get; private set; }
+
+    /// <summary>Whether a checkout has returned an order.</summary>
+    public bool HasOrder => _results.Exists(static result => result.Lines.Length > 0);
 
     public void Start(Replication replication)
     {
         _supervisor = MachineOf(0).Start();
         _clients.Prepare(_supervisor, () => CreateAsync(replication), Limit);
         _machines.AddRange(Enumerable.Range(1, Devices).Select(MachineOf));
+        StartDevices();
+    }
+
+    public void StartDevices()
+    {
+        _isStopped = false;
         _machines.ForEach(StartDevice);
     }
 
     public void Stop()
     {
         _machines.ForEach(static machine => machine.Crash(silent: false));
-        _machines.Clear();
+        _isStopped = true;
     }
 
     /// <param name="losesDisks">Whether a write at ONE may have been lost with a disk. Orders must survive that.</param>
@@ -74,7 +84,7 @@ public sealed class CheckoutWorkload(SimulatedCluster cluster, string keyspace, 
             .. _results.Where(result => result.Lines != LinesOf(orders.Find(order => order.Id == result.Id)))
                 .Select(static result => $"checkout {result.Id} returned [{result.Lines}], which is not the stored order"),
         ];
-        return orders.Count == 0 ? "no order was placed" : violations.FirstOrDefault();
+        return violations.FirstOrDefault() ?? (orders.Count == 0 ? "no order was placed" : null);
     }
 
     private static string LinesOf(CartOrder? order) => string.Join(' ', order?.Cart.Quantities.Keys.Order().ToList() ?? []);
@@ -186,7 +196,7 @@ public sealed class CheckoutWorkload(SimulatedCluster cluster, string keyspace, 
     private async Task CrashSoonAsync(SimulatedMachine machine)
     {
         await Task.Delay(TimeSpan.FromMilliseconds(_random.Next(60)), _supervisor.Time);
-        if (_machines.Contains(machine))
+        if (!_isStopped)
         {
             machine.Crash(silent: false);
             StartDevice(machine);
