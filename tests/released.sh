@@ -45,6 +45,15 @@ publish() {
     SourceRevisionId="$commit" build publish "$source/src/Coterie.Cli/Coterie.Cli.csproj" --use-current-runtime --self-contained false --output "$source/built" -p:GenerateDocumentationFile=false
 }
 
+# Released versions take Blazor's script from the package that has the SDK's own version of .NET. They need one of .NET 10.
+pin_blazor_script() {
+    local project="$source/src/Coterie.Console/Coterie.Console.csproj" version=10.0.16
+    local download="<PackageDownload Include=\"Microsoft.AspNetCore.App.Internal.Assets\" Version=\"[$version]\" />"
+    grep -qs BundledNETCoreAppPackageVersion "$project" || return 0
+    sed -i -e "s/\$(BundledNETCoreAppPackageVersion)/$version/" -e '/<RequiresAspNetWebAssets>/d' \
+        -e "s|</Project>|<ItemGroup>$download</ItemGroup>&|" "$project"
+}
+
 package() {
     local runtime options=()
     if grep -q -- --release "$source/package"; then options=(--release); fi
@@ -68,6 +77,7 @@ if [[ ! -x "$built/coterie" ]]; then
     # Versions up to 0.12.0 are for .NET 10. Today's SDK builds them, and they run on today's runtime unless they include their own.
     cp "$root/global.json" "$source"
     echo -p:RollForward=Major -p:TreatWarningsAsErrors=false >"$source/Directory.Build.rsp"
+    pin_blazor_script
     if $is_packaged; then package; else publish; fi || fail "$1 cannot be built"
     rm -rf "$built"
     mv "$source/built" "$built"

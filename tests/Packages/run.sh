@@ -147,7 +147,8 @@ END
     run_app_host() {
         cp -r "$root/samples/Aspire" aspire && rm -rf aspire/{bin,obj,.coterie}
         { sed '$d' "$root/samples/Aspire/AppHost.cs"; cat "$root/tests/Packages/aspire-check.cs"; } >aspire/AppHost.cs
-        NUGET_PACKAGES="$folder/cache" ASPIRE_CLI_TELEMETRY_OPTOUT=true ASPIRE_DASHBOARD_TELEMETRY_OPTOUT=true \
+        # Without Aspire's command line tool around it, which would trust a certificate on this machine and keep the output in its log.
+        ASPIRE_SUPPRESS_CLI_RUN_HOOK=true NUGET_PACKAGES="$folder/cache" ASPIRE_CLI_TELEMETRY_OPTOUT=true ASPIRE_DASHBOARD_TELEMETRY_OPTOUT=true \
             timeout 600 dotnet run --project aspire -p:CoteriePackages="$root/artifacts/packages" -p:CoterieVersion="$version" -- "$folder/tool/coterie" >aspire.log 2>&1 &&
             grep -w tea aspire.log || { cat aspire.log; return 1; }
     }

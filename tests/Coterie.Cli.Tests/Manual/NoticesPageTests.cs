@@ -57,7 +57,7 @@ public sealed partial class NoticesPageTests
     public void The_libraries_inside_Blazors_script_are_listed()
     {
         var assets = NoticesPage.FolderOf("Microsoft.AspNetCore.App.Internal.Assets", "Coterie.Console");
-        var sourceMap = File.ReadAllText(Path.Combine(assets, "_framework", "blazor.web.js.map"));
+        var sourceMap = File.ReadAllText(Path.Combine(assets, "staticwebassets", "_framework", "blazor.web.js.map"));
         var found = NodeModule().Matches(sourceMap).Select(static match => match.Groups[1].Value).Distinct();
 
         Assert.Equal(found.Order(StringComparer.Ordinal), IncludedBy("Blazor"));

@@ -33,7 +33,7 @@ public sealed class InterruptedSplitTests
         Assert.Equal([20], script.Longs("SELECT count(*) FROM k.t"));
     });
 
-    /// <summary>With one member down and one without its disk, the split cannot finish. Until it does, the rows belong to the parent.</summary>
+    /// <summary>With one member down and one without its disk, the split cannot finish, so the rows stay with the parent.</summary>
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

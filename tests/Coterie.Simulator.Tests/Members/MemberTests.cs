@@ -37,7 +37,7 @@ public sealed class MemberTests
     public void Batches_are_whole_while_dead_nodes_are_removed() =>
         MemberRuns.BatchRemovals.MustHold(4, "given up while ranges move", "batch replayed");
 
-    /// <summary>With so many removals, all nodes seldom have all their data at once, so the loss rule decides when a disk is wiped.</summary>
+    /// <summary>With so many removals, the nodes are seldom all whole, so the loss rule decides when a disk is wiped.</summary>
     [Fact]
     public void Raft_groups_keep_working_while_dead_members_are_removed() =>
         (MemberRuns.LeaderRemovals with
