@@ -45,7 +45,7 @@ publish() {
     SourceRevisionId="$commit" build publish "$source/src/Coterie.Cli/Coterie.Cli.csproj" --use-current-runtime --self-contained false --output "$source/built" -p:GenerateDocumentationFile=false
 }
 
-# Released versions take Blazor's script from the package that has the SDK's own version of .NET. They need one of .NET 10.
+# Released versions take Blazor's script from the package that has the SDK's own version of .NET. They need it from .NET 10.
 pin_blazor_script() {
     local project="$source/src/Coterie.Console/Coterie.Console.csproj" version=10.0.16
     local download="<PackageDownload Include=\"Microsoft.AspNetCore.App.Internal.Assets\" Version=\"[$version]\" />"

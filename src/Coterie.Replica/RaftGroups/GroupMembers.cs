@@ -281,7 +281,7 @@ public sealed class GroupMembers : ILeaderView, IAsyncDisposable
                 }
                 else if (_parts.LastLoss > 0 && group.Roster.HasBegun)
                 {
-                    // After a loss the member starts without its rows. The group may already count on it, so it is closed before then too.
+                    // After a loss the rows are missing here even before the member starts, and reads may already come to this node.
                     _parts.Closed.Set(group.Id, isClosed: true);
                 }
             }

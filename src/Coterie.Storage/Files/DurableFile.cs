@@ -3,7 +3,7 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Coterie.Storage.Files;
 
-/// <summary>Syncs files and directories, and reports failures. The .NET class library syncs only files, and ignores fsync errors.</summary>
+/// <summary>Syncs files and directories, and reports failures. The .NET class library syncs only files.</summary>
 public static partial class DurableFile
 {
     private const int ReadOnly = 0;

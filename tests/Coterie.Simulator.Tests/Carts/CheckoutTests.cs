@@ -13,7 +13,7 @@ public sealed class CheckoutTests
     public void Each_line_is_in_the_cart_or_removed_or_in_one_order() =>
         new CheckoutRun().MustHold(20, "checkout without lines", "checkout repeated", "checkout of the remaining lines", "fault: cut");
 
-    /// <summary>Faults may prevent every checkout for as long as they last. So does a run that ends before the devices first act.</summary>
+    /// <summary>Faults may prevent every checkout. To have none here, the faults end before the devices first act.</summary>
     [Fact]
     public void A_run_without_an_order_places_one_after_its_faults() =>
         Assert.Null(new CheckoutRun { Span = TimeSpan.FromSeconds(1), Tick = TimeSpan.FromSeconds(4) }.Run(1).Wrong);
