@@ -24,6 +24,7 @@ public sealed class ConnectingTests : IAsyncLifetime
     {
         _one.Handle(Verb.Heartbeat, static (in Request request) => request.Reply.Send(ReplyStatus.Ok, []));
         _two.Handle(Verb.Read, static (in Request request) => request.Reply.Send(ReplyStatus.Ok, []));
+        _two.Handle(Verb.MetadataPull, static (in Request request) => request.Reply.Send(ReplyStatus.Ok, []));
         await _one.StartAsync();
         await _two.StartAsync();
     }
@@ -50,6 +51,28 @@ public sealed class ConnectingTests : IAsyncLifetime
         Assert.Equal(ReplyStatus.Unreachable, await _one.AskAsync(_two.Id));
         _time.Advance(Second);
         Assert.Equal(ReplyStatus.Ok, await _one.AskAsync(_two.Id));
+    }
+
+    [Fact]
+    public async Task Only_pulls_of_metadata_are_sent_to_an_announced_node_that_is_not_a_member()
+    {
+        _one.Book.Remove(_two.Id);
+        Assert.Equal(ReplyStatus.Ok, await _two.AskAsync(_one.Id, Verb.Heartbeat));
+
+        Assert.Equal(ReplyStatus.Unreachable, await _one.AskAsync(_two.Id));
+        Assert.Equal(ReplyStatus.Ok, await _one.AskAsync(_two.Id, Verb.MetadataPull));
+    }
+
+    /// <summary>An empty store fits any timeline, so the handshake passes. The peer never learns of the conflict.</summary>
+    [Fact]
+    public async Task A_connection_ends_once_an_empty_store_is_filled_from_another_timeline()
+    {
+        _two.Timeline = new Timeline(new Rollback(10, 0, Rollback.Declared));
+        Assert.Equal(ReplyStatus.Ok, await _one.AskAsync(_two.Id));
+
+        (_one.Timeline, _one.Current, _two.Current) = (default(Timeline), new Epoch(2), new Epoch(2));
+
+        Assert.NotEqual(ReplyStatus.Ok, await _one.AskAsync(_two.Id));
     }
 
     [Fact]

@@ -33,6 +33,7 @@ internal sealed class TestNode : IAddressBook, IEpochGate, IAsyncDisposable
             Broken = Broken.Add,
             Options = options ?? new TransportOptions(),
             ProgramLevel = programLevel ?? FormatLevel.Newest,
+            Timeline = () => Timeline,
         });
         for (var other = 1; other <= 3; other++)
         {
@@ -57,6 +58,8 @@ internal sealed class TestNode : IAddressBook, IEpochGate, IAsyncDisposable
     public FormatLevel FormatLevel { get; set; }
 
     public ClusterId ClusterId { get; set; } = new(new Guid(1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1));
+
+    public Timeline? Timeline { get; set; }
 
     public Epoch Current { get; set; } = new(1);
 
