@@ -86,6 +86,18 @@ public sealed class GroupStoreTests : IAsyncDisposable
         Assert.Equal((2L, 3L), (Load().Log.Before.Index, Load().Log.LastIndex));
     }
 
+    /// <summary>A member that keeps its entries after a fetch still has the earlier ones in memory, and compacts those later.</summary>
+    [Fact]
+    public void A_compaction_does_not_move_the_start_of_the_log_back_behind_a_fetch()
+    {
+        Write(batch => _store.Append(batch, new RaftWrite(new HardState(4, 2), [Command(1, 3, 50), Command(2, 3, 60), Command(3, 3, 70)])));
+        Write(batch => _store.EndFetch(batch, new LogPosition(2, 3), Membership.Of(3), keepsEntries: true, 65));
+
+        Write(batch => _store.Shorten(batch, new LogPosition(1, 3), Membership.Of(3), 70));
+
+        Assert.Equal((2L, 3L), (Load().Log.Before.Index, Load().Log.LastIndex));
+    }
+
     [Fact]
     public void A_member_is_passive_until_it_has_recovered_from_the_last_disk_loss()
     {

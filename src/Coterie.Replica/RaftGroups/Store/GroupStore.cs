@@ -23,6 +23,9 @@ internal sealed class GroupStore(GroupId group)
     private static readonly LogPosition First = new(1, 1);
 
     private long _lastOnDisk;
+
+    // The index after which the last fetch has restarted the log on disk. The log in memory may still start earlier.
+    private long _restartedAt;
     private Membership? _first;
     private bool _hasMembership;
 
@@ -202,6 +205,7 @@ internal sealed class GroupStore(GroupId group)
             return;
         }
 
+        _restartedAt = position.Index;
         Shorten(batch, position, membership!, stamp);
         if (!keepsEntries)
         {
@@ -217,10 +221,15 @@ internal sealed class GroupStore(GroupId group)
         Put(batch, state);
     }
 
-    /// <summary>Compacts the log on disk, so that it starts after this position.</summary>
+    /// <summary>Compacts the log on disk, so that it starts after this position, unless a fetch has made it start later.</summary>
     /// <param name="stamp">The timestamp of the last command up to that position.</param>
     public void Shorten(StorageBatch batch, LogPosition before, Membership membership, long stamp)
     {
+        if (before.Index < _restartedAt)
+        {
+            return;
+        }
+
         // The membership record needs format level 7, so it is omitted for a group whose membership has never changed.
         if (_hasMembership || (_first is { } first && !membership.Equals(first)))
         {
