@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using Coterie.Model.Ids;
-using Coterie.Model.Metadata;
 using Coterie.Model.Metadata.Ring;
 using Coterie.Replica.RaftGroups;
 using Coterie.Storage.Memory;
