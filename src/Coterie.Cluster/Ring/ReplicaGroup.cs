@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Coterie.Model.Consistency;
+using Coterie.Model.Metadata;
 using Coterie.Model.Metadata.Ring;
 
 namespace Coterie.Cluster.Ring;
@@ -24,12 +25,12 @@ public sealed record ReplicaGroup(ImmutableArray<NodeId> Nodes, ImmutableArray<T
     /// <summary>The replicas that are permanently lost.</summary>
     public ImmutableArray<NodeId> Gone { get; init; } = [];
 
-    /// <summary>The current and the future replicas of the ranges.</summary>
-    public RangeReplicas Keepers => new([.. Nodes.Except(Joining)], [.. Nodes.Except(Leaving)], null);
+    /// <inheritdoc cref="PlacedRange.LocalMoves"/>
+    public ImmutableArray<ReplicaGroup> LocalMoves { get; init; } = [];
 
     /// <inheritdoc cref="RangeReplicas.Receiving"/>
-    /// <remarks>Does not use <see cref="Keepers"/>, which allocates, because repair reads this property for every replica pair after each comparison.</remarks>
-    public ImmutableArray<NodeId> Receiving => Joining.Length < Leaving.Length ? Nodes.RemoveRange(Leaving) : Joining;
+    /// <remarks>Repair reads this for every replica pair after each comparison, so it does not allocate in a usual move.</remarks>
+    public ImmutableArray<NodeId> Receiving => LosesCopies ? Nodes.RemoveRange(Leaving) : Joining;
 
     /// <summary>Whether the ranges are moving to other replicas.</summary>
     public bool IsMoving => !Joining.IsEmpty || !Leaving.IsEmpty;
@@ -43,7 +44,15 @@ public sealed record ReplicaGroup(ImmutableArray<NodeId> Nodes, ImmutableArray<T
     /// <summary>An identifier that no other group has or will ever have.</summary>
     public UInt128 Name { get; private init; } = Tenure.NameOf(Nodes);
 
+    /// <summary>Whether the move leaves fewer copies, in all or in a data centre that keeps some.</summary>
+    private bool LosesCopies => Joining.Length < Leaving.Length || LocalMoves.Any(static move => move.LosesCopies);
+
     public bool Contains(NodeId node) => Nodes.Contains(node);
+
+    /// <inheritdoc cref="RangeReplicas.IsBlockedBy"/>
+    public bool IsBlockedBy(ImmutableSortedSet<NodeId> absent, ImmutableSortedSet<NodeId> gone) =>
+        new RangeReplicas([.. Nodes.Except(Joining)], [.. Nodes.Except(Leaving)], Step).IsBlockedBy(absent, gone)
+        || LocalMoves.Any(move => move.IsBlockedBy(absent, gone));
 
     /// <summary>Whether the node is a replica, however a move of the ranges ends.</summary>
     public bool Stays(NodeId node) => Contains(node) && !Joining.Contains(node) && !Leaving.Contains(node);
@@ -58,7 +67,7 @@ public sealed record ReplicaGroup(ImmutableArray<NodeId> Nodes, ImmutableArray<T
     /// lost data. Empty if the replica has all those writes.</summary>
     /// <remarks>A replica that lost writes needs all peers, because a write that it acknowledged may survive on only one of them. A new replica has
     /// acknowledged nothing, so it needs a majority, plus the leaving replicas for data that only they have. The same suffices for a remaining replica when the
-    /// replication factor drops. A new replica never needs another new replica.</remarks>
+    /// replication factor drops. Both also need a majority in their own data centre. A new replica never needs another new one.</remarks>
     /// <param name="hasLost">Whether the replica has lost writes. If null, a loss is assumed unless the replica is new.</param>
     public ImmutableArray<NodeId> Missing(NodeId self, ImmutableArray<NodeId> exchanged, bool? hasLost = null)
     {
@@ -71,7 +80,8 @@ public sealed record ReplicaGroup(ImmutableArray<NodeId> Nodes, ImmutableArray<T
         }
 
         var needed = Math.Min(sources.Count, ReplicaCounts.Majority(Nodes.Length - Joining.Length) - (isNew ? 0 : 1));
-        return sources.Count - missing.Length >= needed ? [] : missing;
+        return sources.Count - missing.Length < needed ? missing
+            : LocalMoves.FirstOrDefault(move => move.Contains(self))?.Missing(self, exchanged, hasLost: false) ?? [];
     }
 
     /// <summary>Whether a comparison of a node with a replica that lacks writes is not to count until that replica is refilled.</summary>
@@ -89,12 +99,11 @@ public sealed record ReplicaGroup(ImmutableArray<NodeId> Nodes, ImmutableArray<T
         var start = Token.Minimum;
         foreach (var range in ranges)
         {
-            var nodes = (range.ToCome is null ? range.Present : range.Present.UnionBy(range.ToCome, static node => node.Id)).ToList();
-            nodes.Sort(static (one, other) => one.Id.CompareTo(other.Id));
+            var nodes = NodesOf(range);
             var key = (new NodeSequence(nodes), range.Tenure.Name, range.Group?.Id);
             if (!groups.TryGetValue(key, out var group))
             {
-                groups[key] = group = (Of(range, [.. nodes.Select(static node => node.Id)], gone), []);
+                groups[key] = group = (Of(range, gone), []);
             }
 
             if (group.Spans.Count > 0 && group.Spans[^1].End == start)
@@ -116,14 +125,24 @@ public sealed record ReplicaGroup(ImmutableArray<NodeId> Nodes, ImmutableArray<T
             FormattableString.Invariant($"{string.Join(' ', group.Nodes)} {group.Tenure.Name:x32} {id}");
     }
 
-    private static ReplicaGroup Of(PlacedRange range, ImmutableArray<NodeId> nodes, ImmutableSortedSet<NodeId> gone)
+    /// <summary>The range's current and future replicas, sorted by id.</summary>
+    private static List<NodeInfo> NodesOf(PlacedRange range)
     {
+        var nodes = (range.ToCome is null ? range.Present : range.Present.UnionBy(range.ToCome, static node => node.Id)).ToList();
+        nodes.Sort(static (one, other) => one.Id.CompareTo(other.Id));
+        return nodes;
+    }
+
+    private static ReplicaGroup Of(PlacedRange range, ImmutableSortedSet<NodeId> gone)
+    {
+        ImmutableArray<NodeId> nodes = [.. NodesOf(range).Select(static node => node.Id)];
         var group = new ReplicaGroup(nodes, [])
         {
             Tenure = range.Tenure,
             Joining = [.. nodes.Where(node => range.Present.All(other => other.Id != node))],
             Leaving = range.ToCome is null ? [] : [.. nodes.Where(node => range.ToCome.All(other => other.Id != node))],
             Gone = [.. nodes.Where(gone.Contains)],
+            LocalMoves = [.. range.LocalMoves.Select(move => Of(move, gone))],
             Step = range.Step,
             IsHeldBack = range.IsHeldBack,
         };

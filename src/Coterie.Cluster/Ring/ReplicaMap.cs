@@ -135,13 +135,17 @@ public sealed class ReplicaMap
         public ReplicaSet Of(PlacedRange range, bool isWrite)
         {
             // If a range's move is suspended, its replicas were chosen under earlier replication factors, so take the factors from those replicas.
-            var (strategy, role) = range.Tenure.HeldBack is null ? (present, "present") : (CopiesOf(range.Present), "held back");
+            var (strategy, role) = range.Tenure.HeldBack is null ? (present, "present") : (CopiesOf(range.Present, present), "held back");
             if (range.ToCome is null || (range.Step == RingStep.Filling && !isWrite))
             {
                 return Of(range, range.Present, strategy, role);
             }
 
-            var (from, to) = (Of(range, range.Present, strategy, role), Of(range, range.ToCome, toCome, "to come"));
+            // Replicas that only stand in may be fewer than the factors ask for, and are counted as they will be once the range is held back.
+            var from = Of(range, range.Present, strategy, role);
+            var to = range.Later is null
+                ? Of(range, range.ToCome, toCome, "to come")
+                : Of(range, range.ToCome, CopiesOf(range.ToCome, toCome), "interim");
             var isJoint = range.Step == RingStep.Joint;
             return _moving.TryGetValue((from, to, isJoint), out var set) ? set
                 : _moving[(from, to, isJoint)] = ReplicaSet.Moving(from, to, isJoint, localDatacenter);
@@ -154,7 +158,7 @@ public sealed class ReplicaMap
                 : _sets[key] = new ReplicaSet([.. replicas.Select(static node => node.Id)], [.. replicas.Select(static node => node.Datacenter)], localDatacenter, copies, range.Group?.Id);
         }
 
-        private ReplicationStrategy CopiesOf(IReadOnlyList<NodeInfo> replicas) => present is SimpleStrategy
+        private static ReplicationStrategy CopiesOf(IReadOnlyList<NodeInfo> replicas, ReplicationStrategy kind) => kind is SimpleStrategy
             ? new SimpleStrategy(replicas.Count)
             : new NetworkTopologyStrategy(replicas.CountBy(static node => node.Datacenter).ToImmutableSortedDictionary(StringComparer.Ordinal));
     }

@@ -133,8 +133,18 @@ public static class MetadataTransition
         });
     }
 
-    private static ChangeOutcome Raise(ClusterMetadata metadata, RaiseFormatLevel raise) =>
-        raise.Level > metadata.FormatLevel ? Done(metadata with { FormatLevel = raise.Level }) : NothingToDo(metadata);
+    private static ChangeOutcome Raise(ClusterMetadata metadata, RaiseFormatLevel raise)
+    {
+        if (raise.Level <= metadata.FormatLevel)
+        {
+            return NothingToDo(metadata);
+        }
+
+        // A ring change with absent nodes would place its ranges differently at the new level, so it is cancelled and begins again.
+        var isPlacedAnew = metadata.Ring.Change is { Absent.IsEmpty: false }
+            && metadata.FormatLevel < AbsentReplicas.Since && raise.Level >= AbsentReplicas.Since;
+        return Done((isPlacedAnew ? MembershipTransition.Cancelled(metadata) : metadata) with { FormatLevel = raise.Level });
+    }
 
     private static ChangeOutcome Create(ClusterMetadata metadata, CreateKeyspace create)
     {

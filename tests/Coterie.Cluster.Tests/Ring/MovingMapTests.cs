@@ -26,8 +26,7 @@ public sealed class MovingMapTests
         _token = _cluster.Current.Nodes[Id(1)].Tokens[0];
         _cluster.Apply(new AlterKeyspace("k", false, new SimpleStrategy(3), null, null));
         Assert.False(Map.IsMoving(_token));
-        var tokens = _cluster.Current.Nodes.ToImmutableSortedDictionary(static pair => pair.Key, static pair => pair.Value.Tokens);
-        _cluster.Apply(new BeginRingChange(_cluster.Current.Ring.Epoch, tokens));
+        Begin();
     }
 
     private ReplicaMap Map => _maps.For("k")!;
@@ -67,6 +66,26 @@ public sealed class MovingMapTests
         Assert.True(Map.GroupOf(_token)!.IsHeldBack);
         Assert.Equal(2, Map.Lookup(_token).Required(All));
         Assert.Null(Map.Lookup(_token).MajorityByDatacenter);
+    }
+
+    [Fact]
+    public void A_range_that_gets_only_some_of_its_new_replicas_counts_those()
+    {
+        _cluster.Apply(new AlterKeyspace("k", false, new SimpleStrategy(4), null, null));
+        Begin();
+        _cluster.Apply(new HoldRangesBack(_cluster.Current.Ring.Epoch, [Id(4)]));
+
+        Step(RingMove.Join);
+        Assert.Equal(3, Map.Lookup(_token).Required(All));
+        Step(RingMove.Finish);
+        Assert.Equal(3, Map.Lookup(_token).Required(All));
+        Assert.Equal(4, Map.LookupForWrite(_token).Count);
+    }
+
+    private void Begin()
+    {
+        var tokens = _cluster.Current.Nodes.ToImmutableSortedDictionary(static pair => pair.Key, static pair => pair.Value.Tokens);
+        _cluster.Apply(new BeginRingChange(_cluster.Current.Ring.Epoch, tokens));
     }
 
     private void Step(RingMove move) => _cluster.Apply(new StepRingChange(_cluster.Current.Ring.Epoch, move));

@@ -115,6 +115,22 @@ public sealed class RangeMoverTests : IMessenger, IAsyncDisposable
         Assert.False(_cluster.Current.Ring.IsMoving);
     }
 
+    [Theory]
+    [InlineData(12, "Begin Hold Join Finish", "Begin Join Finish")]
+    [InlineData(11, "Begin Hold", "Join Finish Begin Join Finish")]
+    public void An_absent_node_becomes_a_replica_only_when_it_is_back(ushort level, string meanwhile, string afterwards)
+    {
+        Start(3, new SimpleStrategy(1));
+        _cluster.Current = _cluster.Current with { FormatLevel = new(level) };
+        _cluster.Down.Add(Id(3));
+        _cluster.Apply(new AlterKeyspace("k", false, new SimpleStrategy(3), null, null));
+        Assert.Equal(meanwhile, Run(90));
+
+        _cluster.Down.Clear();
+        Assert.Equal(afterwards, Run(40));
+        Assert.False(_cluster.Current.Ring.IsMoving);
+    }
+
     [Fact]
     public void A_rack_changes_while_a_member_is_down()
     {

@@ -101,19 +101,6 @@ public sealed class MembershipTransitionTests
         Assert.Equal((new SimpleStrategy(2), null), (altered.Keyspaces["shop"].Replication, altered.Keyspaces["shop"].PendingReplication));
     }
 
-    /// <summary>Even without the absent node, each range has at least as many replicas as before.</summary>
-    [Fact]
-    public void Raising_the_replication_factor_does_not_wait_for_an_absent_new_replica()
-    {
-        var two = TestSchema.After(Joined(4, 150), new DropTable("shop", "carts", false), Copies(2), new CreateTable(TestSchema.Table("shop", "carts"), false));
-        var asked = TestSchema.After(two, Copies(3));
-        var begun = TestSchema.After(asked, Begin(asked, (1, 100), (2, 200), (3, 300), (4, 150)));
-        Assert.Equal(["1 4 > 1 2 4 Filling", "2 4 > 2 3 4 Filling", "2 3 > 1 2 3 Filling", "1 3 > 1 3 4 Filling"], Keepers(begun));
-
-        var altered = Step(Step(TestSchema.After(begun, Without(begun, 2)), RingMove.Join), RingMove.Finish);
-        Assert.Equal(["1 2 4", "2 4 > 2 3 4 Filling", "2 3 > 1 2 3 Filling", "1 3 4"], Keepers(altered));
-    }
-
     /// <summary>Node 3 should take over a range from node 5. Node 1 holds that range until node 3 is back.</summary>
     [Fact]
     public void A_leaving_node_does_not_wait_for_an_absent_successor()

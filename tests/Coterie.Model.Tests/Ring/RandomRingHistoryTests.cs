@@ -26,11 +26,12 @@ public sealed class RandomRingHistoryTests
             var random = new Random(seed);
             var form = new FormCluster(
                 TestSchema.Bootstrap.ClusterId, "test", [.. Enumerable.Range(1, 4).Select(static n => Node(n, 100 * n))]);
-            var metadata = TestSchema.After(ClusterMetadata.Empty, form with { FormatLevel = FormatLevel.Newest });
+            var metadata = TestSchema.After(ClusterMetadata.Empty, form with { FormatLevel = seed % 3 == 0 ? new(11) : FormatLevel.Newest });
             var fromSnapshots = metadata;
             for (var step = 0; step < 80; step++)
             {
-                var (before, change) = (Places(metadata), Draw(random, metadata));
+                var (before, change) = (Places(metadata), step == 50 ? new RaiseFormatLevel(FormatLevel.Newest) : Draw(random, metadata));
+                var absent = metadata.FormatLevel >= new FormatLevel(12) ? metadata.Ring.Change?.Absent ?? [] : [];
                 metadata = TestSchema.After(metadata, change);
                 fromSnapshots = TestSchema.After(MetadataCodec.DecodeMetadata(MetadataCodec.Encode(fromSnapshots)), change);
                 var (after, at) = (Places(metadata), $"seed {seed}, step {step}, {change}");
@@ -43,6 +44,7 @@ public sealed class RandomRingHistoryTests
                     {
                         var hasMoved = was.Replicas.Step == RingStep.Joint && was.Replicas.ToCome.SequenceEqual(now.Replicas.Present);
                         Assert.True(hasMoved, $"{at}: {key} has other replicas without a move");
+                        Assert.False(absent.Overlaps(now.Replicas.Present.Except(was.Replicas.Present)), $"{at}: {key} has an absent new replica");
                     }
                 }
             }

@@ -1,4 +1,3 @@
-using Coterie.Model.Keys;
 using Coterie.Simulator.Client;
 using Coterie.Simulator.Cluster;
 using Coterie.Simulator.Runs;
@@ -20,8 +19,7 @@ public sealed class LostSourceTests
     {
         script.Must($"CREATE KEYSPACE k WITH replication = {Replication.Three}", "CREATE TABLE k.t (p bigint PRIMARY KEY, v bigint)");
         var nodes = script.Cluster.Nodes.ToList();
-        var ids = nodes[0].Node!.Maps!.For("k")!.Lookup(Partitioner.TokenOf(new byte[sizeof(long)]));
-        var replicas = nodes.FindAll(node => ids.Contains(node.Node!.Id));
+        var replicas = nodes.FindAll(ZeroKey.ReplicasIn("k", script.Cluster).Contains);
         var (lagging, holder, emptied) = (replicas[0], replicas[1], replicas[2]);
         var via = nodes.FindIndex(node => !replicas.Contains(node));
 

@@ -232,7 +232,8 @@ public sealed class SimulatedCluster
         by.Node?.Metadata is { IsBootstrapped: true } known && TryChange(by, new TakeOver([.. gone.Select(node => known.MemberAt(node.Peer)).OfType<NodeId>()], []));
 
     /// <summary>Sets the replication factor, capped at the nodes that will stay. Returns false if no node can take the request.</summary>
-    public bool Alter(int copies)
+    /// <param name="copiesElsewhere">The factor of all data centres but the first; null for the same.</param>
+    public bool Alter(int copies, int? copiesElsewhere = null)
     {
         if (_nodes.Find(static node => node.IsServing) is not { Node.Metadata: { Keyspaces.Count: > 0 } metadata } by)
         {
@@ -252,8 +253,8 @@ public sealed class SimulatedCluster
             ? new NetworkTopologyStrategy(topology.ReplicationFactors.SetItems(topology.ReplicationFactors.Keys.Select(CopiesIn)))
             : new SimpleStrategy(Math.Min(copies, staying.Count));
 
-        KeyValuePair<string, int> CopiesIn(string datacenter) =>
-            new(datacenter, Math.Clamp(staying.Count(one => one.Datacenter == datacenter), 1, copies));
+        KeyValuePair<string, int> CopiesIn(string datacenter, int place) =>
+            new(datacenter, Math.Clamp(staying.Count(one => one.Datacenter == datacenter), 1, place == 0 ? copies : copiesElsewhere ?? copies));
     }
 
     /// <summary>Gives each keyspace copies in the data centre, or takes them away. Returns false if no node can be asked.</summary>

@@ -70,11 +70,15 @@ internal sealed class MemberFaults(FaultPlan plan, SimulatedCluster cluster, Fau
 
     public void Alter()
     {
-        var copies = options.CopiesMin + random.Next(options.CopiesMax - options.CopiesMin + 1);
-        if (cluster.Alter(copies))
+        // One data centre may lose copies while another gains some.
+        var copies = Draw();
+        var elsewhere = cluster.Nodes.DistinctBy(static node => node.Datacenter).Count() > 1 ? Draw() : copies;
+        if (cluster.Alter(copies, elsewhere))
         {
-            plan.Note($"asked for {copies} copies");
+            plan.Note(copies == elsewhere ? $"asked for {copies} copies" : $"asked for {copies} copies, and {elsewhere} in other data centres");
         }
+
+        int Draw() => options.CopiesMin + random.Next(options.CopiesMax - options.CopiesMin + 1);
     }
 
     /// <summary>

@@ -62,9 +62,14 @@ public sealed class RangeMover(ClusterContext cluster, string rack, RingProposal
         var silent = _absences.For(TimeSpan.Zero);
         if (Need(silent))
         {
-            return change.Step == RingStep.Joint ? Need(_absences.For(options.MaxWait)) ? new StepRingChange(ring.Epoch, RingMove.GoBack) : null
-                : _absences.For(options.AbsenceMax) is var absent && Need(absent) ? new HoldRangesBack(ring.Epoch, absent)
-                : null;
+            if (change.Step == RingStep.Joint)
+            {
+                return Need(_absences.For(options.MaxWait)) ? new StepRingChange(ring.Epoch, RingMove.GoBack) : null;
+            }
+
+            // Below format level 12, ranges can still need a node that is named as absent. The whole change then waits for it.
+            var absent = _absences.For(options.AbsenceMax);
+            return Need(absent) && !absent.IsSubsetOf(change.Absent) ? new HoldRangesBack(ring.Epoch, absent) : null;
         }
 
         if (_step.Ring != ring.Epoch)
@@ -79,7 +84,7 @@ public sealed class RangeMover(ClusterContext cluster, string rack, RingProposal
             ? new StepRingChange(ring.Epoch, change.Step == RingStep.Filling ? RingMove.Join : RingMove.Finish)
             : null;
 
-        bool Need(ImmutableSortedSet<NodeId> absent) => moving.Any(group => group.Keepers.IsBlockedBy(absent, ring.Gone, change.Absent));
+        bool Need(ImmutableSortedSet<NodeId> absent) => moving.Any(group => group.IsBlockedBy(absent, ring.Gone));
     }
 
     private async Task<SetVoter?> NextVoterAsync(ClusterMetadata current)

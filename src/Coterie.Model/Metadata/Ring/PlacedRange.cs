@@ -17,8 +17,21 @@ public sealed record PlacedRange(Token End, IReadOnlyList<NodeInfo> Present, IRe
     /// <summary>Whether the range's move is waiting for an unreachable node while other ranges proceed.</summary>
     public bool IsHeldBack { get; init; }
 
-    /// <summary>The range's final replicas, if it first moves to a substitute because one of them is unreachable; otherwise null.</summary>
+    /// <summary>The range's final replicas, if it first moves without one of them that is unreachable; otherwise null.</summary>
     public IReadOnlyList<NodeInfo>? Later { get; init; }
+
+    /// <summary>
+    /// The move as seen within each data centre that has replicas before and after it, and whose replicas change. Each must meet the rules
+    /// of a move on its own, because a write at LOCAL_QUORUM may be on no majority of all replicas.
+    /// </summary>
+    public IEnumerable<PlacedRange> LocalMoves => ToCome is null || !CountsByDatacenter ? [] :
+        from coming in ToCome.GroupBy(static node => node.Datacenter)
+        let present = Present.Where(node => node.Datacenter == coming.Key).ToList()
+        where present.Count > 0 && !AreSame(present, [.. coming])
+        select new PlacedRange(End, present, [.. coming], Step, Tenure);
+
+    /// <summary>Whether the keyspace has a replication factor for each data centre.</summary>
+    private bool CountsByDatacenter { get; init; }
 
     /// <summary>All ranges of a keyspace in token order; the last ends at the end of the ring. Empty before bootstrap.</summary>
     public static IReadOnlyList<PlacedRange> AllOf(ClusterMetadata metadata, KeyspaceSchema keyspace)
@@ -44,7 +57,13 @@ public sealed record PlacedRange(Token End, IReadOnlyList<NodeInfo> Present, IRe
         var tenures = metadata.Ring.TenuresOf(keyspace.Name);
         IEnumerable<Token> ends = present.Ring.Select(static place => place.Token);
         ends = ends.Concat(toCome?.Ring.Select(static place => place.Token) ?? []).Concat(tenures.Ends).Append(new Token(long.MaxValue));
-        return [.. ends.Distinct().Order().Select(end => Of(end, present, toCome, substitutes, metadata, tenures.Of(end)))];
+        var byDatacenter = (change?.ReplicationOf(keyspace) ?? keyspace.Replication) is NetworkTopologyStrategy;
+        return
+        [
+            .. from end in ends.Distinct().Order()
+               let range = Of(end, present, toCome, metadata, tenures.Of(end)) with { CountsByDatacenter = byDatacenter }
+               select substitutes is null ? range : AbsentReplicas.Avoid(range, substitutes, metadata),
+        ];
     }
 
     /// <summary>All ranges of a ring in which no range has ever moved.</summary>
@@ -73,28 +92,14 @@ public sealed record PlacedRange(Token End, IReadOnlyList<NodeInfo> Present, IRe
         return new PlacedRange(span.End, [.. roster.In(roster.Present).Select(node => nodes[node])], toCome, toCome is null ? null : RingStep.Filling, Tenure.First) { Group = (span.Group, roster) };
     }
 
-    private static PlacedRange Of(Token end, Placement present, Placement? toCome, Placement? substitutes, ClusterMetadata metadata, Tenure tenure)
+    private static PlacedRange Of(Token end, Placement present, Placement? toCome, ClusterMetadata metadata, Tenure tenure)
     {
         var now = tenure.HeldBack is { } held ? Nodes(held.Present) : present.ReplicasAt(present.PlaceOf(end));
         var next = toCome?.ReplicasAt(toCome.PlaceOf(end)) ?? (tenure.HeldBack is { } late ? Nodes(late.ToCome) : null);
-        if (next is null || AreSame(now, next))
-        {
-            return new PlacedRange(end, now, null, null, tenure);
-        }
-
-        var range = new PlacedRange(end, now, next, RingStep.Filling, tenure);
-        if (metadata.Ring.Change is not { } change || substitutes is null || !Waits(range))
-        {
-            return metadata.Ring.Change is { } going ? range with { Step = going.Step } : range with { IsHeldBack = true };
-        }
-
-        // This move is blocked by an unreachable node. If a replica is leaving, move the range to a substitute for now, so that the replica need not wait.
-        var stay = now.FindAll(node => change.Tokens.ContainsKey(node.Id));
-        var heirs = substitutes.Ring.IsEmpty ? [] : next.Concat(substitutes.ReplicasAt(substitutes.PlaceOf(end))).Where(node => !change.Absent.Contains(node.Id));
-        var detour = range with { ToCome = [.. stay.Concat(heirs).DistinctBy(static node => node.Machine).Take(next.Count)], Later = next, Step = change.Step };
-        return stay.Count < now.Count && detour.ToCome.Count == next.Count && !Waits(detour) ? detour : range with { IsHeldBack = true };
-
-        bool Waits(PlacedRange moving) => RangeReplicas.Of(moving).IsBlockedBy(change.Absent, change.Gone, change.Absent);
+        var change = metadata.Ring.Change;
+        return next is null || AreSame(now, next)
+            ? new PlacedRange(end, now, null, null, tenure)
+            : new PlacedRange(end, now, next, change?.Step ?? RingStep.Filling, tenure) { IsHeldBack = change is null };
 
         List<NodeInfo> Nodes(ImmutableArray<NodeId> ids) => [.. ids.Select(id => metadata.Nodes[id])];
     }

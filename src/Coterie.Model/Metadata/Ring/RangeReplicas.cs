@@ -22,14 +22,10 @@ public sealed record RangeReplicas(ImmutableArray<NodeId> Present, ImmutableArra
     /// <summary>Whether absent nodes block the move's next step. The step needs the outgoing replicas, the receiving replicas, and a majority of the current
     /// replicas, since a majority has every acknowledged quorum write.</summary>
     /// <param name="gone">Permanently dead nodes, which are not waited for.</param>
-    /// <param name="late">Long-absent nodes. New replicas among them do not block the step if the other pending replicas are at least as many as the current
-    /// replicas. Such a node receives the data when it returns, and serves no reads until then, as if it had lost its disk.</param>
-    public bool IsBlockedBy(ImmutableSortedSet<NodeId> absent, ImmutableSortedSet<NodeId> gone, ImmutableSortedSet<NodeId> late)
+    public bool IsBlockedBy(ImmutableSortedSet<NodeId> absent, ImmutableSortedSet<NodeId> gone)
     {
-        var canBeLate = ToCome.Count(node => !late.Contains(node)) >= Present.Length;
-        var receiving = Receiving.Where(node => !canBeLate || Present.Contains(node) || !late.Contains(node));
         var sources = Present.Count(node => !gone.Contains(node));
-        return receiving.Concat(Present.Except(ToCome).Except(gone)).Any(absent.Contains)
+        return Receiving.Concat(Present.Except(ToCome).Except(gone)).Any(absent.Contains)
             || Present.Count(node => !gone.Contains(node) && !absent.Contains(node)) < Math.Min(sources, ReplicaCounts.Majority(Present.Length));
     }
 
