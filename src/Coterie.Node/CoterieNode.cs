@@ -147,6 +147,9 @@ public sealed class CoterieNode : IAsyncDisposable
     /// <summary>Whether the node has lost its votes on metadata or on conditional writes, and still needs its peers for them.</summary>
     public bool RecoversVotes => IsServing && (!HasRecoveredVotes || RecoversPaxosState);
 
+    /// <summary>Whether the node knows which Raft groups are older than its last loss. Until then it is passive in new ones too.</summary>
+    public bool KnowsLostMemberships => _replica is { LostMemberships.AreKnown: true };
+
     /// <summary>Finds lost majorities, and takes over from them. Null unless the node is serving.</summary>
     public MajorityRecovery? Recovery => IsServing && _cluster is { } cluster ? new(cluster.Context, cluster.Metadata) : null;
 

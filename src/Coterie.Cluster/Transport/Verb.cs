@@ -207,6 +207,9 @@ public enum Verb : byte
     /// <summary>Tells a Raft member whose rows differ from a majority's to fetch them anew. Since format level 11.</summary>
     GroupRefill = 76,
 
+    /// <summary>Asks in which Raft groups the sender may have voted. Sent by a node that has lost writes. Since 0.13.0.</summary>
+    GroupMemberships = 77,
+
     /// <summary>
     /// The Paxos phases of a conditional write (<c>Coterie.Cluster.Consensus.Partitions</c>): prepare (which also returns the last commit
     /// and the rows), accept and commit. Since format level 5.

@@ -11,6 +11,7 @@ using Coterie.Replica.Mutations;
 using Coterie.Replica.Outliers;
 using Coterie.Replica.Paxos;
 using Coterie.Replica.RaftGroups;
+using Coterie.Replica.RaftGroups.Parts;
 using Coterie.Replica.RaftGroups.Restore;
 using Coterie.Replica.Ranges;
 using Coterie.Replica.Reads;
@@ -36,6 +37,7 @@ internal sealed class ReplicaRuntime : IAsyncDisposable
     private readonly RangeCleaner _ranges;
     private readonly FloorWatch _floors;
     private readonly RaftMembershipSync _raftMembership;
+    private readonly MembershipSurvey _survey;
 
     /// <param name="deletes">The tombstone purging state. Any data loss must already be recorded in it, so that incomplete data is never read.</param>
     public ReplicaRuntime(NodeContext node, ClusterRuntime cluster, Horizons deletes)
@@ -81,6 +83,8 @@ internal sealed class ReplicaRuntime : IAsyncDisposable
             [node.Rows, node.Notes, reads.Writes, Feeds, new ConsensusWrites(node.Counters.Replica), cluster.UncheckedWrites];
         cluster.Messenger.Register(FeedOffers, Verb.FeedOffer);
         cluster.Messenger.Register(new FeedCheckHandler(Feeds, deletes.Index), Verb.FeedCheck);
+        LostMemberships = new LostMemberships(cluster.Self, deletes.LastLoss, node.Engine, node.Writer);
+        _survey = new MembershipSurvey(cluster.Context, LostMemberships);
         Groups = RegisterGroups(groupTables, out _raftMembership);
         _ranges = new RangeCleaner(
             cluster.Metadata, deletes, paxos.Evict, node.Engine, node.Writer, node.Time, new PendingHandover(cluster.Context, node.Engine),
@@ -131,6 +135,9 @@ internal sealed class ReplicaRuntime : IAsyncDisposable
 
     public ClosedGroups Closed { get; }
 
+    /// <summary>The Raft groups in which this node may have voted before it last lost writes.</summary>
+    public LostMemberships LostMemberships { get; }
+
     /// <summary>The partitions in which this replica has accepted a Paxos proposal without knowing its outcome.</summary>
     public PendingProposals PendingProposals { get; }
 
@@ -171,12 +178,14 @@ internal sealed class ReplicaRuntime : IAsyncDisposable
         _node.Start(_ranges);
         _node.Start(_floors);
         _node.Start(_raftMembership);
+        _node.Start(_survey);
         _node.Start(Feeds);
     }
 
     public async ValueTask DisposeAsync()
     {
         await Feeds.DisposeAsync();
+        await _survey.DisposeAsync();
         await _raftMembership.DisposeAsync();
         await _floors.DisposeAsync();
         await _ranges.DisposeAsync();
@@ -272,7 +281,7 @@ internal sealed class ReplicaRuntime : IAsyncDisposable
             Messenger = _cluster.Messenger,
             GroupTables = groupTables,
             Closed = Closed,
-            LastLoss = Deletes.LastLoss,
+            LostMemberships = LostMemberships,
             Liveness = _cluster.Liveness,
             Time = _node.Time,
             Random = _node.NextRandom(),
@@ -291,6 +300,8 @@ internal sealed class ReplicaRuntime : IAsyncDisposable
             Steps = _node.Options.Steps,
         };
         _cluster.Messenger.Register(restores, Verb.GroupRows, Verb.GroupTerm);
+        var memberships = new MembershipsHandler(_cluster.Metadata, _node.Engine, _node.CreateLogger<MembershipsHandler>());
+        _cluster.Messenger.Register(memberships, Verb.GroupMemberships);
         var rounds = new RoundHandler(members, groupTables, _node.Engine, counters, _node.CreateLogger<RoundHandler>());
         _cluster.Messenger.Register(rounds, Verb.GroupRoundBegin, Verb.GroupRoundMark, Verb.GroupRoundEnd);
         _cluster.Messenger.Register(rounds, Verb.GroupDigest, Verb.GroupRefill);

@@ -10,6 +10,7 @@ using Coterie.Model.Mutations;
 using Coterie.Model.Reads;
 using Coterie.Model.Rows;
 using Coterie.Replica.RaftGroups;
+using Coterie.Replica.RaftGroups.Parts;
 using Coterie.Replica.RaftGroups.StateMachine;
 using Coterie.Replica.RaftGroups.Store;
 using Coterie.Storage;
@@ -203,7 +204,7 @@ internal sealed class TestMember : IMetadataView, IStorageWriter, IReplyChannel,
             Liveness = this,
             GroupTables = tables,
             Closed = new ClosedGroups(tables),
-            LastLoss = LastLoss,
+            LostMemberships = new LostMemberships(Self, LastLoss, Engine, this),
             Logger = NullLogger.Instance,
             Time = Time,
             Random = new Random(Self.Value.GetHashCode()),

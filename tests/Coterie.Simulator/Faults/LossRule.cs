@@ -11,8 +11,8 @@ namespace Coterie.Simulator.Faults;
 /// <summary>Decides which nodes can be lost permanently at this moment without breaking the guarantees of QUORUM.</summary>
 /// <remarks>
 /// <para>A member is <i>lost</i> from when it is chosen for removal until the ring drops it, and from when its disk is wiped until it has recovered.
-/// A member that may have missed a replication factor increase also counts as lost until it is seen to have all its data. A node that is only down,
-/// partitioned or slow is not lost, since it returns with its data. With the node in question counted as lost, all of this must hold:</para>
+/// A node that is only down, partitioned or slow is not lost, since it returns with its data. With the node in question counted as lost,
+/// all of this must hold:</para>
 /// <list type="bullet">
 /// <item>Fewer than a majority of a leaderless range's replicas are lost: at most one if there are two or three, at most two if there are four or five.
 /// An acknowledged write is on a majority, so a copy remains.</item>
@@ -31,33 +31,13 @@ internal sealed class LossRule(SimulatedCluster cluster, bool sparesDatacenters)
 {
     private readonly HashSet<SimulatedNode> _emptied = [];
 
-    // The nodes that may still lack data after a replication factor increase, each with the epoch of that increase.
-    private readonly Dictionary<SimulatedNode, Epoch> _late = [];
-    private int _copies;
-
-    /// <summary>Updates which nodes have recovered all their data and which may be missing some.</summary>
+    /// <summary>Updates which nodes have recovered all that they lost.</summary>
     public void Observe()
     {
-        var metadata = cluster.Newest;
-        var copies = metadata.Keyspaces.Values.Where(static keyspace => !keyspace.IsLeaderBased).Sum(static keyspace => keyspace.Replication.FactorsSeenFrom("").Values.Sum());
-        foreach (var node in cluster.Nodes)
+        foreach (var node in cluster.Nodes.Where(static node => node is { IsWhole: true, Node.KnowsLostMemberships: true }))
         {
-            if (copies > _copies && _copies > 0)
-            {
-                _late[node] = metadata.Epoch;
-            }
-
-            if (node.IsWhole)
-            {
-                _emptied.Remove(node);
-                if (_late.TryGetValue(node, out var since) && node.Node!.Metadata.Epoch.Value >= since.Value)
-                {
-                    _late.Remove(node);
-                }
-            }
+            _emptied.Remove(node);
         }
-
-        _copies = copies;
     }
 
     public void NoteEmptied(SimulatedNode node) => _emptied.Add(node);
@@ -73,12 +53,11 @@ internal sealed class LossRule(SimulatedCluster cluster, bool sparesDatacenters)
         }
 
         var lost = Lost(metadata).Append(id).ToHashSet();
-        var lacking = lost.Concat(IdsOf(_late.Keys, metadata)).Concat(metadata.Ring.Change is { Altered.IsEmpty: false } change ? change.Absent : []).ToHashSet();
         return CanVote(metadata, lost, leaver: null)
             && (metadata.Ring.Leaders?.Groups.Values ?? []).All(roster => KeepsMajority(roster, lost))
             && metadata.Stored.Values.All(keyspace => PlacedRange.AllOf(metadata, keyspace).SelectMany(SidesOf).All(side => keyspace.IsLeaderBased
                 ? side.Count(one => !lost.Contains(one.Id)) >= ReplicaCounts.Majority(side.Count)
-                : QuorumsOf(side).All(all => all.Count(one => lacking.Contains(one.Id)) < ReplicaCounts.Majority(all.Count()))));
+                : QuorumsOf(side).All(all => all.Count(one => lost.Contains(one.Id)) < ReplicaCounts.Majority(all.Count()))));
     }
 
     /// <summary>Whether the node sets an old disk aside without an operator. Each of its ranges needs three replicas for that.</summary>

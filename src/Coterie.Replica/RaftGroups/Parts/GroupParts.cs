@@ -1,5 +1,6 @@
 using Coterie.Cluster.Membership;
 using Coterie.Cluster.Transport;
+using Coterie.Replica.RaftGroups.Parts;
 using Coterie.Storage;
 using Coterie.Storage.Writer;
 using Microsoft.Extensions.Logging;
@@ -31,7 +32,9 @@ public sealed record GroupParts
     internal HeldLogs HeldLogs { get; } = new();
 
     /// <summary>The incarnation that this node took when it last lost writes; 0 if it never has.</summary>
-    public required long LastLoss { get; init; }
+    public long LastLoss => LostMemberships.Loss;
+
+    public required LostMemberships LostMemberships { get; init; }
 
     public required ILogger Logger { get; init; }
 

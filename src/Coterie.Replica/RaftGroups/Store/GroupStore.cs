@@ -33,6 +33,24 @@ internal sealed class GroupStore(GroupId group)
 
     public GroupId Group => group;
 
+    /// <summary>Lists the groups that have any stored state, also those without a running member.</summary>
+    public static List<GroupId> StoredGroups(IStorageEngine engine)
+    {
+        var groups = new List<GroupId>();
+        var (lower, upper) = (new GroupStore(default).Key(StateKind), new GroupStore(new GroupId(ulong.MaxValue)).Key(byte.MaxValue));
+        while (true)
+        {
+            using var cursor = engine.ScanOnce(StorageArea.Raft, lower, upper);
+            if (!cursor.MoveNext())
+            {
+                return groups;
+            }
+
+            groups.Add(new GroupId(BinaryPrimitives.ReadUInt64BigEndian(cursor.Key)));
+            lower = new GroupStore(groups[^1]).Key(byte.MaxValue);
+        }
+    }
+
     /// <summary>The member id that this node took when it joined the running group; null if it took none.</summary>
     public int? StoredMemberId(IStorageEngine engine)
     {
@@ -82,14 +100,15 @@ internal sealed class GroupStore(GroupId group)
     /// <summary>Loads the stored state. Must be called before anything is written.</summary>
     /// <param name="founders">The number of members that the group started with.</param>
     /// <param name="lastLoss">The incarnation that this node took when it last lost writes; 0 if it never has.</param>
+    /// <param name="isNewerThanLoss">Whether this node became a member only after that loss, and so has forgotten nothing.</param>
     /// <exception cref="MalformedDataException">A record is corrupt; the message names it.</exception>
-    public StoredGroup Load(IStorageEngine engine, int founders, long lastLoss)
+    public StoredGroup Load(IStorageEngine engine, int founders, long lastLoss, bool isNewerThanLoss = false)
     {
         var state = HardState.Initial;
         var before = default(LogPosition);
         var membership = _first = Membership.Of(founders);
         var stamp = 0L;
-        var (countsSince, isFetching) = (0L, false);
+        var (countsSince, isFetching) = (isNewerThanLoss ? lastLoss : 0, false);
         var (applied, appliedStamp) = (0L, 0L);
         var entries = new List<RaftEntry>();
         using var cursor = engine.Scan(StorageArea.Raft, Key(StateKind), Key(byte.MaxValue), reverse: false);

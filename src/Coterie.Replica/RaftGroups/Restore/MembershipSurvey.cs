@@ -1,0 +1,63 @@
+using Coterie.Cluster;
+using Coterie.Cluster.Transport;
+using Coterie.Model.Time;
+using Coterie.Replica.RaftGroups.Parts;
+
+namespace Coterie.Replica.RaftGroups.Restore;
+
+/// <summary>After a loss of writes, asks all other nodes once for this node's <see cref="LostMemberships"/>.</summary>
+/// <remarks>
+/// A forgotten vote or acknowledgement went to a member that had stored its term before it asked. So a group of which no other node has
+/// stored anything holds none. The metadata cannot tell, because a new keyspace may continue the log of a dropped one.
+/// </remarks>
+public sealed class MembershipSurvey(ClusterContext cluster, LostMemberships lost) : BackgroundLoop
+{
+    private static readonly Backoff Backoff = new(TimeSpan.FromMilliseconds(100), TimeSpan.FromSeconds(5));
+    private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(5);
+
+    private readonly Dictionary<NodeId, MembershipList> _answers = [];
+
+    protected override async Task RunAsync()
+    {
+        for (var rounds = 0; !lost.AreKnown; rounds++)
+        {
+            var metadata = cluster.Metadata.Current;
+            var missing = metadata.Nodes.Keys.Except([cluster.Self, .. metadata.Ring.Gone, .. _answers.Keys]).ToList();
+
+            // A peer with later metadata may know of nodes that have not been asked.
+            if (missing.Count == 0 && _answers.Values.All(answer => answer.AsOf <= metadata.Epoch.Value) && await TryRecordAsync())
+            {
+                return;
+            }
+
+            await AskAsync(missing);
+            await Task.Delay(Backoff.After(rounds), cluster.Time, Stopping);
+        }
+    }
+
+    private async Task AskAsync(List<NodeId> nodes)
+    {
+        var asked = nodes.ConvertAll(node => cluster.Messenger.AskAsync(node, Verb.GroupMemberships, [], AnswerTimeout, Stopping));
+        foreach (var (node, answer) in nodes.Zip(asked))
+        {
+            if (await answer is { Status: ReplyStatus.Ok } reply)
+            {
+                _answers[node] = MembershipList.Read(reply.Body);
+            }
+        }
+    }
+
+    private async Task<bool> TryRecordAsync()
+    {
+        try
+        {
+            await lost.RecordAsync(_answers.Values.SelectMany(static answer => answer.Memberships).ToHashSet());
+            return true;
+        }
+        catch (IOException)
+        {
+            // The disk or the writer's queue is full, which is reported elsewhere.
+            return false;
+        }
+    }
+}
