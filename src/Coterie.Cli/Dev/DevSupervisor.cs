@@ -4,6 +4,7 @@ using System.Diagnostics;
 using System.Globalization;
 using Coterie.Cli.Lab;
 using Coterie.Clients.Cql;
+using Coterie.Model.Threading;
 using Coterie.WebConsole.Lab;
 
 namespace Coterie.Cli.Dev;
@@ -77,7 +78,7 @@ internal sealed class DevSupervisor(ImmutableArray<DevNode> plan, bool restart, 
         }
 
         checking.Cancel();
-        await ready.ContinueWith(_ => { }, CancellationToken.None, TaskContinuationOptions.None, TaskScheduler.Default);
+        await Tasks.EndOf(ready);
         if (!stop.IsCancellationRequested)
         {
             Say("no node is left");
@@ -318,7 +319,7 @@ internal sealed class DevSupervisor(ImmutableArray<DevNode> plan, bool restart, 
 
     private static async Task<bool> EndsInTimeAsync(Task ended)
     {
-        await ended.WaitAsync(StopTimeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await Tasks.EndOf(ended.WaitAsync(StopTimeout));
         return ended.IsCompleted;
     }
 
