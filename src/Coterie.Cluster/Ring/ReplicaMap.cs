@@ -141,7 +141,7 @@ public sealed class ReplicaMap
                 return Of(range, range.Present, strategy, role);
             }
 
-            // Replicas that only stand in may be fewer than the factors ask for, and are counted as they will be once the range is held back.
+            // Without the absent nodes, there may be fewer replicas than the factors ask for. They count as in a range that is held back.
             var from = Of(range, range.Present, strategy, role);
             var to = range.Later is null
                 ? Of(range, range.ToCome, toCome, "to come")

@@ -48,6 +48,7 @@ public sealed class LocalMoveTests
         var keyspace = new KeyspaceSchema("k", Copies(before)) { PendingReplication = Copies(after) };
         return ReplicaMap.Create(metadata, keyspace, "dc1").GroupOf(new Token(100))!;
 
-        static ReplicationStrategy Copies((int First, int Second) copies) => TestStrategies.Topology(("dc1", copies.First), ("dc2", copies.Second));
+        static ReplicationStrategy Copies((int First, int Second) copies) =>
+            TestStrategies.Topology(("dc1", copies.First), ("dc2", copies.Second));
     }
 }

@@ -83,7 +83,8 @@ public sealed class AbsentReplicasTests
         new[] { KeyValuePair.Create("dc1", first), KeyValuePair.Create("dc2", second) }
             .Where(static pair => pair.Value > 0).ToImmutableSortedDictionary(StringComparer.Ordinal));
 
-    private static ClusterMetadata Formed(int nodes, ReplicationStrategy replication, int inFirst = 9, ushort level = 12) => TestSchema.After(
+    private static ClusterMetadata Formed(
+        int nodes, ReplicationStrategy replication, int inFirst = 9, ushort level = 12) => TestSchema.After(
         ClusterMetadata.Empty,
         new FormCluster(
             TestSchema.Bootstrap.ClusterId,

@@ -26,7 +26,8 @@ public sealed class RandomRingHistoryTests
             var random = new Random(seed);
             var form = new FormCluster(
                 TestSchema.Bootstrap.ClusterId, "test", [.. Enumerable.Range(1, 4).Select(static n => Node(n, 100 * n))]);
-            var metadata = TestSchema.After(ClusterMetadata.Empty, form with { FormatLevel = seed % 3 == 0 ? new(11) : FormatLevel.Newest });
+            var level = seed % 3 == 0 ? new(11) : FormatLevel.Newest;
+            var metadata = TestSchema.After(ClusterMetadata.Empty, form with { FormatLevel = level });
             var fromSnapshots = metadata;
             for (var step = 0; step < 80; step++)
             {
@@ -44,7 +45,8 @@ public sealed class RandomRingHistoryTests
                     {
                         var hasMoved = was.Replicas.Step == RingStep.Joint && was.Replicas.ToCome.SequenceEqual(now.Replicas.Present);
                         Assert.True(hasMoved, $"{at}: {key} has other replicas without a move");
-                        Assert.False(absent.Overlaps(now.Replicas.Present.Except(was.Replicas.Present)), $"{at}: {key} has an absent new replica");
+                        var added = now.Replicas.Present.Except(was.Replicas.Present);
+                        Assert.False(absent.Overlaps(added), $"{at}: {key} has an absent new replica");
                     }
                 }
             }

@@ -3,7 +3,6 @@ using Coterie.Cluster.Ring;
 using Coterie.Cluster.Transport;
 using Coterie.Model;
 using Coterie.Model.Ids;
-using Coterie.Model.Metadata.Ring;
 using Coterie.Model.Wire;
 using Coterie.Replica.RaftGroups.Parts;
 using Coterie.Replica.RaftGroups.Restore;
@@ -124,7 +123,8 @@ public sealed class LostMembershipsTests
     [Fact]
     public void The_list_has_its_documented_bytes()
     {
-        var list = new MembershipList(9, new HashSet<GroupMembership> { new(new GroupId(2), GroupMembership.Founder), new(new GroupId(1), 4) });
+        HashSet<GroupMembership> memberships = [new(new GroupId(2), GroupMembership.Founder), new(new GroupId(1), 4)];
+        var list = new MembershipList(9, memberships);
         var bytes = list.ToBytes();
 
         Assert.Equal("0000000000000009" + "02" + "000000000000000104" + "0000000000000002FF", Convert.ToHexString(bytes));

@@ -253,8 +253,9 @@ public sealed class SimulatedCluster
             ? new NetworkTopologyStrategy(topology.ReplicationFactors.SetItems(topology.ReplicationFactors.Keys.Select(CopiesIn)))
             : new SimpleStrategy(Math.Min(copies, staying.Count));
 
-        KeyValuePair<string, int> CopiesIn(string datacenter, int place) =>
-            new(datacenter, Math.Clamp(staying.Count(one => one.Datacenter == datacenter), 1, place == 0 ? copies : copiesElsewhere ?? copies));
+        KeyValuePair<string, int> CopiesIn(string datacenter, int place) => new(
+            datacenter,
+            Math.Clamp(staying.Count(one => one.Datacenter == datacenter), 1, place == 0 ? copies : copiesElsewhere ?? copies));
     }
 
     /// <summary>Gives each keyspace copies in the data centre, or takes them away. Returns false if no node can be asked.</summary>

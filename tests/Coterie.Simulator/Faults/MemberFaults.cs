@@ -75,7 +75,7 @@ internal sealed class MemberFaults(FaultPlan plan, SimulatedCluster cluster, Fau
         var elsewhere = cluster.Nodes.DistinctBy(static node => node.Datacenter).Count() > 1 ? Draw() : copies;
         if (cluster.Alter(copies, elsewhere))
         {
-            plan.Note(copies == elsewhere ? $"asked for {copies} copies" : $"asked for {copies} copies, and {elsewhere} in other data centres");
+            plan.Note($"asked for {copies} copies{(copies == elsewhere ? "" : $", and {elsewhere} in other data centres")}");
         }
 
         int Draw() => options.CopiesMin + random.Next(options.CopiesMax - options.CopiesMin + 1);

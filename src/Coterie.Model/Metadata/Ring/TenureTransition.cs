@@ -41,7 +41,7 @@ internal static class TenureTransition
         return started.ToList() is [_, ..] some ? after with { Ring = after.Ring with { Tenures = after.Ring.Tenures.AddRange(some) } } : after;
     }
 
-    /// <summary>Returns the tenures at the end of a ring change, recording the replicas of ranges that were deferred or moved only in part.</summary>
+    /// <summary>Returns the tenures at the end of a ring change, with the replicas of ranges that were deferred or moved in part.</summary>
     public static ImmutableSortedDictionary<string, TenureMap> HoldingBack(ClusterMetadata metadata) => ForEach(
         metadata,
         keyspace => PlacementInputs.Of(metadata, keyspace),
