@@ -210,6 +210,30 @@ def test_changing_the_replication_factor(site, page):
 
 
 @pytest.mark.follows("guide/operate/replication.md")
+def test_raising_the_replication_factor_while_a_node_is_down(site, page):
+    one, *others, down = site.cluster(5, **RARE_REPAIRS)
+    shop.create(one)
+    shop.lose([one, *others], down)
+
+    page.says("It gets its copies when it returns.")
+    one.type(page.step("ALTER KEYSPACE"))
+
+    def step_of_the_move():
+        return next(node["report"] for node in one.status()["nodes"] if node["report"])["moving"]["step"]
+
+    until("the ranges move", lambda: step_of_the_move() != "None")
+    until("the other nodes have their copies", lambda: step_of_the_move() == "None")
+    page.says("`coterie status` shows the wait.")
+    shop.await_finding(one, "move-stuck")
+    later = {max(ORDERS) + number for number in range(1, 21)}
+    shop.insert(one, later, level="QUORUM")
+
+    start(down)
+    shop.settle(one, 5)
+    assert shop.ids_of_sole_survivor(down, [one, *others]) == ORDERS | later
+
+
+@pytest.mark.follows("guide/operate/replication.md")
 def test_leaving_out_a_data_centre(site, page):
     west, east = site.cluster(2, each=lambda number: {"Datacenter": f"dc{number}"})
     shop.create(west, "'dc1': 1, 'dc2': 1")

@@ -45,7 +45,9 @@ public sealed class AbsentReplicasTests
     [InlineData(1, 3, 3, 1, "4", "1 4 5 6 > 1 2 3 4 Filling")]
     [InlineData(3, 3, 3, 0, "1", "1 2 3 4 5 6 > 1 2 3 Filling")]
     [InlineData(3, 0, 3, 3, "1", "1 2 3 4 5 6")]
-    public void Each_data_centre_needs_its_own_sources(int first, int second, int firstAfter, int secondAfter, string absent, string after)
+    [InlineData(3, 0, 3, 3, "4", "1 2 3 5 6 > 1 2 3 4 5 6 Filling")]
+    [InlineData(3, 0, 3, 3, "45", "1 2 3 > 1 2 3 4 5 6 Filling")]
+    public void Each_data_centre_counts_on_its_own(int first, int second, int firstAfter, int secondAfter, string absent, string after)
     {
         var alter = new AlterKeyspace("shop", false, Topology(firstAfter, secondAfter), null, null);
 
@@ -59,6 +61,27 @@ public sealed class AbsentReplicasTests
         var begun = Begun(Formed(5, Topology(1, 1), inFirst: 3), alter, new RemoveNode(Id(4), IsGone: false));
 
         Assert.Equal("1 4 > 1 2 3 5 Filling", FirstRange(Finished(begun, "5")));
+    }
+
+    /// <summary>Node 4 leaves the second data centre, and its successor, node 5, is absent. The first has copies to spare.</summary>
+    [Theory]
+    [InlineData(6, "1 6 > 1 5 Filling")]
+    [InlineData(5, "1 2 3 4 > 1 5 Filling")]
+    public void Only_a_node_of_the_same_data_centre_stands_in(int nodes, string after)
+    {
+        var alter = new AlterKeyspace("shop", false, Topology(1, 1), null, null);
+        var begun = Begun(Formed(nodes, Topology(3, 1), inFirst: 3), alter, new RemoveNode(Id(4), IsGone: false));
+
+        Assert.Equal(after, FirstRange(Finished(begun, "5")));
+    }
+
+    [Fact]
+    public void Copies_are_not_given_up_in_one_data_centre_before_another_has_as_many_more()
+    {
+        var alter = new AlterKeyspace("shop", false, Topology(1, 3), null, null);
+        var begun = Begun(Formed(6, Topology(3, 1), inFirst: 3), alter, new RemoveNode(Id(3), IsGone: false));
+
+        Assert.Equal("1 2 3 4 > 1 4 5 6 Filling", FirstRange(Finished(begun, "6")));
     }
 
     /// <summary>A log that 0.12.0 has written must give the ring that it gave there.</summary>

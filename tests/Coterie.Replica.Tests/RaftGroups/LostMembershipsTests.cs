@@ -4,9 +4,11 @@ using Coterie.Cluster.Transport;
 using Coterie.Model;
 using Coterie.Model.Ids;
 using Coterie.Model.Wire;
+using Coterie.Raft;
 using Coterie.Replica.RaftGroups.Parts;
 using Coterie.Replica.RaftGroups.Restore;
 using Coterie.Replica.RaftGroups.Store;
+using Coterie.Storage;
 using Coterie.Storage.Writer;
 
 namespace Coterie.Replica.Tests.RaftGroups;
@@ -106,6 +108,20 @@ public sealed class LostMembershipsTests
         Assert.True(Writer.TryEnqueue(RowsRemoval.ToStartOver(Node.Parts() with { LostMemberships = Load(Loss) }, store)));
 
         Assert.True(store.Load(Node.Engine, 3, Loss, isNewerThanLoss: true).IsPassive);
+    }
+
+    /// <summary>0.12.0 does not read the list of memberships, and a node may go back to that version.</summary>
+    [Fact]
+    public void A_member_of_a_later_group_stays_active_without_the_list_until_the_next_loss()
+    {
+        var (store, batch) = (new GroupStore(_group.Group.Id), new StorageBatch());
+        store.Load(Node.Engine, 3, Loss, isNewerThanLoss: true);
+
+        store.Append(batch, new RaftWrite(new HardState(1, 0), []));
+        Assert.True(Node.Engine.CommitAsync(batch).AsTask().IsCompletedSuccessfully);
+
+        Assert.False(store.Load(Node.Engine, 3, Loss).IsPassive);
+        Assert.True(store.Load(Node.Engine, 3, Loss + 1).IsPassive);
     }
 
     [Fact]

@@ -31,7 +31,7 @@ public sealed record PlacedRange(Token End, IReadOnlyList<NodeInfo> Present, IRe
         select new PlacedRange(End, present, [.. coming], Step, Tenure);
 
     /// <summary>Whether the keyspace has a replication factor for each data centre.</summary>
-    private bool CountsByDatacenter { get; init; }
+    internal bool CountsByDatacenter { get; init; }
 
     /// <summary>All ranges of a keyspace in token order; the last ends at the end of the ring. Empty before bootstrap.</summary>
     public static IReadOnlyList<PlacedRange> AllOf(ClusterMetadata metadata, KeyspaceSchema keyspace)
@@ -51,7 +51,7 @@ public sealed record PlacedRange(Token End, IReadOnlyList<NodeInfo> Present, IRe
 
         var change = metadata.Ring.Change;
         var toCome = change is null ? null : new Placement(change.NodesToCome(metadata.Nodes.Values), change.ReplicationOf(keyspace));
-        var substitutes = change is null || change.Absent.IsEmpty
+        var reachable = change is null || change.Absent.IsEmpty
             ? null
             : new Placement(change.NodesToCome(metadata.Nodes.Values).Where(node => !change.Absent.Contains(node.Id)), change.ReplicationOf(keyspace));
         var tenures = metadata.Ring.TenuresOf(keyspace.Name);
@@ -62,7 +62,7 @@ public sealed record PlacedRange(Token End, IReadOnlyList<NodeInfo> Present, IRe
         [
             .. from end in ends.Distinct().Order()
                let range = Of(end, present, toCome, metadata, tenures.Of(end)) with { CountsByDatacenter = byDatacenter }
-               select substitutes is null ? range : AbsentReplicas.Avoid(range, substitutes, metadata),
+               select reachable is null ? range : AbsentReplicas.Avoid(range, reachable, metadata),
         ];
     }
 

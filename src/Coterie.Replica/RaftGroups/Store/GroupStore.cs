@@ -26,6 +26,9 @@ internal sealed class GroupStore(GroupId group)
 
     // The index after which the last fetch has restarted the log on disk. The log in memory may still start earlier.
     private long _restartedAt;
+
+    // The loss that this membership is newer than. It is stored with the term, since 0.12.0 would otherwise load the member as passive.
+    private long? _impliedCounts;
     private Membership? _first;
     private bool _hasMembership;
 
@@ -108,7 +111,7 @@ internal sealed class GroupStore(GroupId group)
         var before = default(LogPosition);
         var membership = _first = Membership.Of(founders);
         var stamp = 0L;
-        var (countsSince, isFetching) = (isNewerThanLoss ? lastLoss : 0, false);
+        var (countsSince, isFetching) = ((long?)null, false);
         var (applied, appliedStamp) = (0L, 0L);
         var entries = new List<RaftEntry>();
         using var cursor = engine.Scan(StorageArea.Raft, Key(StateKind), Key(byte.MaxValue), reverse: false);
@@ -166,7 +169,8 @@ internal sealed class GroupStore(GroupId group)
         }
 
         _lastOnDisk = log.LastIndex;
-        return new StoredGroup(state, log, stamp, IsPassive: countsSince < lastLoss, isFetching, appliedStamp);
+        _impliedCounts = isNewerThanLoss && countsSince is null ? lastLoss : null;
+        return new StoredGroup(state, log, stamp, IsPassive: (countsSince ?? _impliedCounts ?? 0) < lastLoss, isFetching, appliedStamp);
     }
 
     public void Append(StorageBatch batch, RaftWrite write)
@@ -174,6 +178,10 @@ internal sealed class GroupStore(GroupId group)
         if (write.HardState is { } state)
         {
             Put(batch, state);
+            if (_impliedCounts is { } lastLoss)
+            {
+                PutCounts(batch, lastLoss);
+            }
         }
 
         if (write.Entries.Count == 0)
