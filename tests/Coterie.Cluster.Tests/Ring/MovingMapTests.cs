@@ -82,6 +82,17 @@ public sealed class MovingMapTests
         Assert.Equal(4, Map.LookupForWrite(_token).Count);
     }
 
+    [Fact]
+    public void The_joint_step_counts_by_a_new_factor_that_exceeds_the_nodes()
+    {
+        _cluster.Apply(new AlterKeyspace("k", false, new SimpleStrategy(5), null, null));
+        Begin();
+
+        Step(RingMove.Join);
+
+        Assert.Equal(5, Map.Lookup(_token).Required(All));
+    }
+
     private void Begin()
     {
         var tokens = _cluster.Current.Nodes.ToImmutableSortedDictionary(static pair => pair.Key, static pair => pair.Value.Tokens);

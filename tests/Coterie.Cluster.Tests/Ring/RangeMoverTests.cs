@@ -102,6 +102,21 @@ public sealed class RangeMoverTests : IMessenger, IAsyncDisposable
     }
 
     [Fact]
+    public void The_long_absence_of_a_node_that_no_range_needs_holds_nothing_back()
+    {
+        Start(3, new SimpleStrategy(3));
+        _cluster.Apply(new AddNode(Node(5)));
+        _cluster.Down.Add(Id(5));
+        Assert.Equal("", Run(40));
+        _cluster.Apply(new AddNode(Node(4)));
+        Assert.Equal("Begin", Run(6));
+
+        _cluster.Down.Add(Id(3));
+
+        Assert.Equal("", Run(20));
+    }
+
+    [Fact]
     public void Ranges_that_were_held_back_move_only_when_their_replica_is_back()
     {
         Start(3, new SimpleStrategy(1));

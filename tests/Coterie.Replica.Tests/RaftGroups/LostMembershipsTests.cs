@@ -27,6 +27,9 @@ public sealed class LostMembershipsTests
     private GroupMembership Founding => new(_group.Group.Id, GroupMembership.Founder);
 
     [Fact]
+    public void A_node_that_has_lost_nothing_needs_no_survey() => Assert.True(Load(0).AreKnown);
+
+    [Fact]
     public async Task No_group_is_excluded_until_every_node_has_answered()
     {
         var lost = Load(Loss);
@@ -89,14 +92,17 @@ public sealed class LostMembershipsTests
     [Fact]
     public async Task The_result_counts_only_once_it_is_stored()
     {
-        Node.IsOverloaded = true;
-        var lost = new LostMemberships(Node.Self, Loss, Node.Engine, Node);
+        var writer = new FullWriter(Writer);
+        var lost = new LostMemberships(Node.Self, Loss, Node.Engine, writer);
         await using var survey = Survey(lost);
         Answer(1);
         Answer(2);
         Pass();
-
         Assert.False(lost.AreKnown);
+
+        writer.HasRoom = true;
+        Pass();
+        Assert.True(lost.AreKnown);
     }
 
     [Fact]
@@ -108,17 +114,18 @@ public sealed class LostMembershipsTests
         Assert.True(Writer.TryEnqueue(RowsRemoval.ToStartOver(Node.Parts() with { LostMemberships = Load(Loss) }, store)));
 
         Assert.True(store.Load(Node.Engine, 3, Loss, isNewerThanLoss: true).IsPassive);
+        StoreTerm(store);
+        Assert.True(store.Load(Node.Engine, 3, Loss, isNewerThanLoss: true).IsPassive);
     }
 
     /// <summary>0.12.0 does not read the list of memberships, and a node may go back to that version.</summary>
     [Fact]
     public void A_member_of_a_later_group_stays_active_without_the_list_until_the_next_loss()
     {
-        var (store, batch) = (new GroupStore(_group.Group.Id), new StorageBatch());
+        var store = new GroupStore(_group.Group.Id);
         store.Load(Node.Engine, 3, Loss, isNewerThanLoss: true);
 
-        store.Append(batch, new RaftWrite(new HardState(1, 0), []));
-        Assert.True(Node.Engine.CommitAsync(batch).AsTask().IsCompletedSuccessfully);
+        StoreTerm(store);
 
         Assert.False(store.Load(Node.Engine, 3, Loss).IsPassive);
         Assert.True(store.Load(Node.Engine, 3, Loss + 1).IsPassive);
@@ -151,6 +158,13 @@ public sealed class LostMembershipsTests
     private IStorageWriter Writer => new WriterAtOnce(Node.Engine);
 
     private LostMemberships Load(long loss) => new(Node.Self, loss, Node.Engine, Writer);
+
+    private void StoreTerm(GroupStore store)
+    {
+        var batch = new StorageBatch();
+        store.Append(batch, new RaftWrite(new HardState(1, 0), []));
+        Assert.True(Node.Engine.CommitAsync(batch).AsTask().IsCompletedSuccessfully);
+    }
 
     private void Answer(int peer, params GroupMembership[] memberships) => _answers[_group[peer].Self] = new(0, memberships.ToHashSet());
 
@@ -193,5 +207,12 @@ public sealed class LostMembershipsTests
         var survey = new MembershipSurvey(context, lost);
         survey.Start(Node.Time, _failures.Add);
         return survey;
+    }
+
+    private sealed class FullWriter(IStorageWriter writer) : IStorageWriter
+    {
+        public bool HasRoom { get; set; }
+
+        public bool TryEnqueue(IPendingWrite write) => HasRoom && writer.TryEnqueue(write);
     }
 }
