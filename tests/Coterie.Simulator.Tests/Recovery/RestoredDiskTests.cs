@@ -5,9 +5,9 @@ using Coterie.Simulator.Cluster;
 using Coterie.Simulator.Mistakes;
 using Coterie.Simulator.Runs;
 using Coterie.Simulator.Tests.Runs;
+using Coterie.Simulator.Workloads;
 using Coterie.Storage;
 using Coterie.Storage.Writer;
-using Coterie.Simulator.Workloads;
 using static Coterie.Simulator.Tests.Recovery.DiskSteps;
 using static Coterie.Simulator.Workloads.RegisterWorkloadOptions;
 
@@ -267,13 +267,20 @@ public sealed class RestoredDiskTests
         ExpectRefilled(script, node);
     });
 
-    /// <summary>A node that has once lost its store joins a Raft group only after all members have answered, even the old one.</summary>
+    /// <summary>
+    /// The successor has once lost its store, and its peers refuse to list its memberships, as those of 0.12.0 do. So it joins a Raft group
+    /// only after all members have answered, even the old one.
+    /// </summary>
     [Fact]
     public void An_old_store_does_not_wait_for_a_node_that_is_taking_its_place() =>
         Run(Usual with { Nodes = 4, Configure = Hurried.Members }, LeaderBased, static script =>
         {
             var (successor, leaver) = (script.Cluster.Nodes[0], script.Cluster.Nodes[3]);
             script.Must($"CREATE KEYSPACE waits WITH replication = {Replication.Three}", "CREATE TABLE waits.t (k int PRIMARY KEY)");
+            script.Reconnect(static _ => new FrameTampering(static (verb, header, body) =>
+                verb == Verb.GroupMemberships && header.Kind == PeerFrameKind.Reply
+                    ? (header with { Code = (byte)ReplyStatus.Failed }, [])
+                    : (header, body)));
             GiveUpStore(script, successor);
             var copy = leaver.CopyDisk();
             Restart(script, leaver);
