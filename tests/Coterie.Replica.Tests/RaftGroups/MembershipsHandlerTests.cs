@@ -10,7 +10,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Coterie.Replica.Tests.RaftGroups;
 
-/// <summary>What a node that has stored the groups 1 to 4 reports to a peer that has lost writes.</summary>
+/// <summary>Tests which Raft memberships the handler reports to a recovering peer. The store has the groups 1 to 4.</summary>
 public sealed class MembershipsHandlerTests : IReplyChannel
 {
     private readonly TestGroup _group = new(3);

@@ -22,7 +22,7 @@ public sealed record PlacedRange(Token End, IReadOnlyList<NodeInfo> Present, IRe
 
     /// <summary>
     /// The move as seen within each data centre that has replicas before and after it, and whose replicas change. Each must meet the rules
-    /// of a move on its own, because a write at LOCAL_QUORUM may be on no majority of all replicas.
+    /// of a move on its own, because a write at LOCAL_QUORUM may have reached only a minority of all replicas.
     /// </summary>
     public IEnumerable<PlacedRange> LocalMoves => ToCome is null || !CountsByDatacenter ? [] :
         from coming in ToCome.GroupBy(static node => node.Datacenter)
