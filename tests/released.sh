@@ -27,6 +27,7 @@ commit_of() {
         0.10.0) echo fce7f1ba ;;
         0.11.0) echo 83396e5f ;;
         0.12.0) echo 33ed712e ;;
+        0.13.0) echo e0ad1b39 ;;
         *) echo "$1" ;;
     esac
 }

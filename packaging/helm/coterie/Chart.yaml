@@ -2,6 +2,6 @@ apiVersion: v2
 name: coterie
 description: An always-on database without a leader, for the drivers of Apache Cassandra and the SDKs of DynamoDB
 type: application
-version: 0.13.0
-appVersion: 0.13.0
+version: 0.14.0
+appVersion: 0.14.0
 kubeVersion: ">=1.30.0-0"

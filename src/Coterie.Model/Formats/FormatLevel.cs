@@ -9,7 +9,9 @@ public readonly record struct FormatLevel(ushort Number) : IComparable<FormatLev
 {
     /// <summary>The first release that reads each level, indexed by level.</summary>
     private static readonly ImmutableArray<string> FirstVersions =
-        ["0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0", "0.10.0", "0.11.0", "0.12.0", "0.13.0"];
+    [
+        "0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0", "0.10.0", "0.11.0", "0.12.0", "0.13.0", "0.14.0",
+    ];
 
     /// <summary>The formats from before format levels were introduced.</summary>
     public static FormatLevel Zero { get; }
