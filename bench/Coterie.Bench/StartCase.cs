@@ -11,10 +11,10 @@ namespace Coterie.Bench;
 /// </summary>
 internal static class StartCase
 {
-    // Against 0.12.0, a start has measured 0.69 of the CPU time and 35 MB more. Without the composite image it would be about 1.
-    private const double CpuBound = 0.85;
-    private const double CpuAim = 0.6;
-    private const double ExtraMegabytesBound = 50;
+    // The baseline has the composite image too. With it, a start has measured 0.69 of the CPU time, so its loss would give about 1.45.
+    private const double CpuBound = 1.2;
+    private const double CpuAim = 0.87;
+    private const double ExtraMegabytesBound = 15;
 
     public static async Task RunAsync(int starts)
     {

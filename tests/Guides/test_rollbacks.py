@@ -47,7 +47,7 @@ def test_rolling_back_a_cluster_and_undoing_that(site, page):
         shop.settle(one, 3)
         one.type(page.step("coterie repair"))
 
-    replace_stores(page.step("mv store"), page.step("mv snapshots").replace("before-format-12", "before-change"))
+    replace_stores(page.step("mv store"), page.step("mv snapshots").replace("before-format-13", "before-change"))
     page.says("**Everything written after the snapshot is lost**, acknowledged or not: rows, deletes and tables.")
     assert shop.ids(one) == ORDERS
     assert not one.tries("SELECT * FROM shop.later")
@@ -134,7 +134,7 @@ def test_rolling_back_while_a_node_lacks_the_snapshot(site, page):
 
     page.says("If a node lacks the snapshot, skip the second line of step 3.")
     stop(*machines)
-    give_up, restore = page.step("mv store"), page.step("mv snapshots").replace("before-format-12", "before-change")
+    give_up, restore = page.step("mv store"), page.step("mv snapshots").replace("before-format-13", "before-change")
     lacking.type(give_up, folder=lacking.data)
     for machine in others:
         machine.type(f"{give_up} && {restore}", folder=machine.data)

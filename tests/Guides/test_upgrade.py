@@ -15,10 +15,10 @@ def test_raising_a_level_that_is_held(site, page):
     one, *others = site.cluster(3, **HELD)
     shop.create(one)
     page.says("the level stays while any member runs with `FormatLevel:Hold=true`")
-    assert "level 11" in one.type("coterie format")
+    assert "level 12" in one.type("coterie format")
 
     one.type(page.step("format raise"))
-    assert "level 11" not in one.type(page.step("coterie format"))
+    assert "level 12" not in one.type(page.step("coterie format"))
     page.says("Stored data stays as it is when the level rises")
     assert shop.ids_of_sole_survivor(one, others) == ORDERS
 
@@ -35,7 +35,7 @@ def test_raising_the_level_without_an_absent_member(site, page):
     one.type(f"{command} --without-absent")
     start(three)
     shop.settle(three, 3)
-    assert "level 11" not in three.type("coterie format")
+    assert "level 12" not in three.type("coterie format")
     assert shop.ids_of_sole_survivor(three, [one, two]) == ORDERS
 
 
@@ -43,5 +43,5 @@ def test_raising_the_level_without_an_absent_member(site, page):
 def test_seeing_the_level_of_a_new_cluster(site, page):
     [one] = site.cluster(1)
     page.says("the newest level, at which a new cluster starts")
-    page.says("Level 12 came with 0.13.0")
-    assert "level 12" in one.type(page.step("coterie format"))
+    page.says("Level 13 came with 0.14.0")
+    assert "level 13" in one.type(page.step("coterie format"))

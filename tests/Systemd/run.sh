@@ -28,7 +28,7 @@ if [[ $# -eq 0 ]]; then
     make_key
     check "the package is built and signed" "$root/package" "--key=$signing_key" linux-x64
     discard_key
-    check "the last release's package is built" "$root/tests/released.sh" --packaged 0.12.0
+    check "the last release's package is built" "$root/tests/released.sh" --packaged 0.13.0
     check "a Debian system is installed" make_base
     [[ $failed -eq 0 ]] || finish
 
@@ -46,7 +46,7 @@ fi
 
 work="$1"
 source "$root/tests/Systemd/hosts.sh"
-released="$(dirname "$("$root/tests/released.sh" --packaged 0.12.0)")"
+released="$(dirname "$("$root/tests/released.sh" --packaged 0.13.0)")"
 version="$(sed -n 's:.*<Version>\(.*\)</Version>.*:\1:p' "$root/Directory.Build.props")"
 orders="$root/tests/Systemd/orders.py"
 login=(--contact 10.0.0.1 --authority authority.pem --user root --password-file password)

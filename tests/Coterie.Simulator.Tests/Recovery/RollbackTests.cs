@@ -1,5 +1,6 @@
 using System.Net;
 using Coterie.Model.Formats;
+using Coterie.Model.Metadata;
 using Coterie.Simulator.Client;
 using Coterie.Simulator.Cluster;
 using Coterie.Simulator.Runs;
@@ -15,7 +16,7 @@ public sealed class RollbackTests
     private const string Abandoned = "missed a rollback";
     private const string Disputed = "only an operator can tell";
 
-    private static readonly FormatLevel Previous = FormatLevel.Newest.LeastWritten;
+    private static readonly FormatLevel Unrecorded = RecordRollback.Since.LeastWritten;
     private static readonly SimulatedClusterOptions Usual = new() { Configure = Hurried.Members };
 
     /// <summary>The events between the snapshot and the rollback, which the rollback undoes.</summary>
@@ -216,18 +217,18 @@ public sealed class RollbackTests
         ExpectRows(script, [0], [.. script.Cluster.Nodes]);
     });
 
-    /// <summary>The earlier version stops when it meets a later format level. That is released behaviour, and costs no data.</summary>
+    /// <summary>A version that records no rollback stops when it meets a later format level. That costs no data.</summary>
     [Fact]
     public void After_the_rollback_of_an_upgrade_the_earlier_version_takes_nothing_from_a_later_disk() =>
-        Run(Usual with { Program = Previous }, Leaderless, static script =>
+        Run(Usual with { Program = Unrecorded }, Leaderless, static script =>
         {
             var nodes = script.Cluster.Nodes;
-            var copy = UpgradeAndRollBack(script);
-            nodes[2].Program = FormatLevel.Newest;
+            var copy = UpgradeAndRollBack(script, RecordRollback.Since);
+            nodes[2].Program = RecordRollback.Since;
             GoBack(nodes[2], copy);
             script.Await(() => nodes[0].Refused is not null && nodes[1].Refused is not null);
 
-            nodes[2].Program = Previous;
+            nodes[2].Program = Unrecorded;
             nodes[2].MoveStoreAway();
             script.RestartAll();
             AwaitWhole(script);
@@ -236,13 +237,32 @@ public sealed class RollbackTests
 
     [Fact]
     public void After_a_second_upgrade_a_disk_from_the_first_neither_changes_nor_stops_its_peers() =>
-        Run(Usual with { Program = Previous }, Leaderless, static script =>
+        Run(Usual with { Program = Unrecorded }, Leaderless, static script =>
         {
             var nodes = script.Cluster.Nodes;
-            var copy = UpgradeAndRollBack(script);
-            Upgrade(script);
+            var copy = UpgradeAndRollBack(script, RecordRollback.Since);
+            Upgrade(script, RecordRollback.Since);
             GoBack(nodes[2], copy);
             ExpectHeld(script, nodes[2], "operator");
+            ExpectRows(script, [0, 1], nodes[0], nodes[1]);
+        });
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void After_a_recorded_rollback_of_an_upgrade_a_later_disk_neither_changes_nor_stops_its_peers(bool isUpgradedAgain) =>
+        Run(Usual with { Program = FormatLevel.Newest.LeastWritten }, Leaderless, script =>
+        {
+            var nodes = script.Cluster.Nodes;
+            var copy = UpgradeAndRollBack(script, FormatLevel.Newest);
+            if (isUpgradedAgain)
+            {
+                Upgrade(script, FormatLevel.Newest);
+            }
+
+            nodes[2].Program = FormatLevel.Newest;
+            GoBack(nodes[2], copy);
+            ExpectHeld(script, nodes[2], Abandoned);
             ExpectRows(script, [0, 1], nodes[0], nodes[1]);
         });
 
@@ -517,26 +537,26 @@ public sealed class RollbackTests
         }
     }
 
-    private static void Upgrade(Script script)
+    private static void Upgrade(Script script, FormatLevel level)
     {
         foreach (var node in script.Cluster.Nodes)
         {
-            node.Program = FormatLevel.Newest;
+            node.Program = level;
             Restart(script, node);
         }
 
         Assert.True(script.Cluster.Simulation.RunUntil(
-            () => script.Cluster.Nodes.All(static node => node.Node!.Metadata.FormatLevel > Previous), TimeSpan.FromMinutes(15)));
+            () => script.Cluster.Nodes.All(node => node.Node!.Metadata.FormatLevel == level), TimeSpan.FromMinutes(15)));
     }
 
     /// <summary>Undoes an upgrade and a TRUNCATE, and adds the key 1. Returns the last node's disk from the undone time.</summary>
-    private static DiskCopy UpgradeAndRollBack(Script script)
+    private static DiskCopy UpgradeAndRollBack(Script script, FormatLevel level)
     {
         var (nodes, snapshot) = (script.Cluster.Nodes, Snapshot(script));
-        Upgrade(script);
+        Upgrade(script, level);
         Do(script, Undone.Truncate);
         var copy = nodes[2].CopyDisk();
-        nodes.ToList().ForEach(static node => node.Program = Previous);
+        nodes.ToList().ForEach(node => node.Program = level.LeastWritten);
         RollBack(script, snapshot, nodes);
         Insert(script, 1);
         return copy;

@@ -13,14 +13,14 @@ from load import Load
 
 REPLICATION = "{'class': 'SimpleStrategy', 'replication_factor': 3}"
 
-NEWEST_LEVEL = 12
+NEWEST_LEVEL = 13
 
 DOCUMENTS = {key: json.dumps({"key": key, "lines": ["the same text compresses well"] * 20}) for key in range(50)}
 
 ZSTANDARD_FRAME = bytes.fromhex("28b52ffd")
 
 
-@pytest.mark.parametrize("version, level", [("0.12.0", 11)])
+@pytest.mark.parametrize("version, level", [("0.13.0", 12)])
 def test_nodes_are_replaced_one_by_one_and_back_and_no_request_fails(connect, version, level):
     released = program_of(version)
     with Cluster(program=released) as cluster:
