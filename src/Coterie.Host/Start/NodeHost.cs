@@ -119,21 +119,25 @@ public static partial class NodeHost
                 return (ExitCodes.Success, []);
             }
 
-            // The node has just found that it was removed while it was down. One of several exits instead, because its neighbours may
-            // have been removed too: its next start chooses anew which of them to join beside.
-            if (options.Nodes == 1 && directory.MayRejoin(options.RejoinToken) && failure is BootstrapException)
-            {
-                continue;
-            }
-
-            // After the first two failures, the node has set its store aside itself if it had to. After the third, it keeps its store.
-            if (failure is not (SecondClusterException or OldStoreException or TimelineChangedException)
-                && (!isReplaceable || DamageIn(failure) is not { } damage || !TrySetAside(directory, damage, log)))
+            if (!MayStartAgain(failure, isReplaceable, options, directory)
+                || (DamageIn(failure) is { } damage && !TrySetAside(directory, damage, log)))
             {
                 return Describe(failure);
             }
         }
     }
+
+    /// <summary>Whether the node may start again within this process. A damaged store must be set aside first, which can fail.</summary>
+    private static bool MayStartAgain(Exception failure, bool isReplaceable, HostOptions options, DataDirectory directory) => failure switch
+    {
+        // The node has just found that it was removed while it was down. One of several exits instead, because its neighbours may
+        // have been removed too: its next start chooses anew which of them to join beside.
+        BootstrapException => options.Nodes == 1 && directory.MayRejoin(options.RejoinToken),
+
+        // After the first two, the node has set its store aside itself if it had to. After the third, it keeps its store.
+        SecondClusterException or OldStoreException or TimelineChangedException => true,
+        _ => isReplaceable && DamageIn(failure) is not null,
+    };
 
     /// <returns>The failure (null after a stop request), and whether the store's data can be recovered from other nodes.</returns>
     private static async Task<(Exception? Failure, bool IsReplaceable)> RunOnceAsync(
@@ -145,11 +149,15 @@ public static partial class NodeHost
             LogReady(log, options.CqlAddress, options.PeerAddress, options.AdminAddress);
             await console.StartAsync(stop);
             var failure = await node.UntilStoppedAsync(stop);
-            
+
             // UntilStoppedAsync returns a corruption error only once the other nodes have all of this node's data.
             var isReplaceable = failure is StorageCorruptException || node.OthersHaveAll;
             LogStopping(log);
-            ServiceManager.Stopping();
+            if (failure is null || !MayStartAgain(failure, isReplaceable, options, directory))
+            {
+                ServiceManager.Stopping();
+            }
+
             await node.DrainAsync();
             if (failure is LeftClusterException)
             {

@@ -58,6 +58,29 @@ public sealed class ServiceTests : IDisposable
         Assert.Equal("ready\n", await http.GetStringAsync($"http://{node.Admin}/readyz", TestContext.Current.CancellationToken));
     }
 
+    /// <summary>systemd takes <c>STOPPING=1</c> as final, and kills a process that has not ended a minute later.</summary>
+    [Fact]
+    public async Task A_node_tells_systemd_that_it_stops_only_if_its_process_ends()
+    {
+        var node = NodeConfiguration.Cluster(_directory.Path, 1)[0];
+        using var systemd = new NotifySocket(_directory["notify"]);
+        await using var service = systemd.Start(node);
+        await systemd.ReceiveAsync("STATUS=serving clients");
+
+        var declared = await CoterieCommand.RunAsync("declare-rollback", "--yes", "--contact", node.Admin.ToString());
+        Assert.True(declared.ExitCode == 0, declared.Error);
+        await systemd.ReceiveAsync(static state =>
+        {
+            Assert.NotEqual("STOPPING=1", state);
+            return state == "READY=1";
+        });
+
+        await systemd.ReceiveAsync("STATUS=serving clients");
+        service.Signal(PosixSignalNumber.Terminate);
+        await systemd.ReceiveAsync("STOPPING=1");
+        Assert.Equal(0, await service.ExitAsync());
+    }
+
     [Fact]
     public async Task A_node_waits_for_an_address_that_the_machine_does_not_have_yet()
     {
