@@ -2,6 +2,7 @@ using System.Net;
 using Coterie.Cluster.Transport;
 using Coterie.Model.Metadata;
 using Coterie.Model.Threading;
+using Coterie.Model.Time;
 using Microsoft.Extensions.Logging;
 
 namespace Coterie.Cluster.Metadata;
@@ -16,11 +17,16 @@ internal sealed class MetadataCatchUp(
     private static readonly TimeSpan HedgeDelay = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan TotalTimeout = TimeSpan.FromSeconds(5);
+    private static readonly Backoff StoreBackoff = new(TimeSpan.FromMilliseconds(10), TimeSpan.FromSeconds(1));
     private readonly TakeOverCheck _takeOverCheck = new(self, new VoterSurvey(messenger, logger));
     private readonly TrackedLock _starting = new();
 
     // The running pull from this data centre, and the one from another. A near node's caller must not wait for a far answer.
     private readonly Task?[] _running = new Task?[2];
+
+    // Every request from a later epoch asks for a pull. So while one entry keeps failing, that is logged once, and not tried each time.
+    private volatile Failure? _unstored;
+    private volatile Failure? _malformed;
 
     /// <summary>Pulls from the given node, then from others, up to the target epoch. Always returns in bounded time.</summary>
     public async ValueTask ToAsync(NodeId from, Epoch target)
@@ -143,6 +149,11 @@ internal sealed class MetadataCatchUp(
     private async Task<bool> PullAsync(
         Func<byte[], CancellationToken, Task<ReplyQueue.Reply>> ask, Epoch applied, CancellationToken cancellationToken)
     {
+        if (_unstored is { } last && last.Epoch == log.Current.Epoch && time.GetElapsedTime(last.At) < StoreBackoff.After(last.Repeats))
+        {
+            return false;
+        }
+
         try
         {
             while (true)
@@ -192,10 +203,32 @@ internal sealed class MetadataCatchUp(
                 }
             }
         }
-        catch (Exception problem) when (problem is MalformedDataException or IOException)
+        catch (IOException problem)
         {
-            logger.CatchUpFailed(log.Current.Epoch.Value, problem.Message);
+            _unstored = Note(_unstored, problem);
+            return false;
+        }
+        catch (MalformedDataException problem)
+        {
+            // No pause follows, because another node may have a sound copy.
+            _malformed = Note(_malformed, problem);
             return false;
         }
     }
+
+    /// <summary>Returns the record of a failure, and logs it unless it repeats the last one of its kind.</summary>
+    private Failure Note(Failure? last, Exception problem)
+    {
+        var epoch = log.Current.Epoch;
+        if (last?.Epoch == epoch)
+        {
+            return new Failure(epoch, time.GetTimestamp(), last.Repeats + 1);
+        }
+
+        logger.CatchUpFailed(epoch.Value, problem.Message);
+        return new Failure(epoch, time.GetTimestamp(), Repeats: 0);
+    }
+
+    /// <summary>The last failure to get past an epoch, and how many came before it at that epoch.</summary>
+    private sealed record Failure(Epoch Epoch, long At, int Repeats);
 }

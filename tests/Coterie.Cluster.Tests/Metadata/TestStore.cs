@@ -16,10 +16,17 @@ internal sealed class TestStore : IMetadataStore
 
     public bool Refuses { get; set; }
 
+    public bool IsFull { get; set; }
+
     public byte[]? Get(string key) => _values.GetValueOrDefault(key);
 
     public Task PutAsync(string key, ReadOnlyMemory<byte> value)
     {
+        if (IsFull)
+        {
+            throw new IOException("no space");
+        }
+
         _values[key] = value.ToArray();
         return Task.CompletedTask;
     }
