@@ -243,9 +243,7 @@ internal sealed class ReplicaRuntime : IAsyncDisposable
         _cluster.Messenger.Register(paxos, Verb.PartitionPrepare, Verb.PartitionAccept, Verb.PartitionCommit, Verb.PartitionCommitAccepted);
         _cluster.Messenger.Register(new PendingProposalsHandler(paxos, parts), Verb.PartitionReview);
         _cluster.Messenger.Register(new PaxosRecoveryHandler(paxos, parts), Verb.PartitionRecall, Verb.PartitionNames);
-        recall = new PaxosRecovery(
-            paxos, parts, () => _cluster.Metadata.Current.Nodes.Keys.Except([_cluster.Self, .. _cluster.Metadata.Current.Ring.Gone]),
-            Deletes.LastLoss);
+        recall = new PaxosRecovery(paxos, parts, () => PaxosRecovery.PeersOf(_cluster.Self, _cluster.Metadata.Current), Deletes.LastLoss);
         return paxos;
     }
 

@@ -1,5 +1,6 @@
 using Coterie.Cluster.Consensus.Partitions;
 using Coterie.Model.Keys;
+using Coterie.Model.Metadata;
 using Coterie.Model.Time;
 using Coterie.Replica.Paxos.State;
 using Coterie.Storage;
@@ -9,7 +10,7 @@ namespace Coterie.Replica.Paxos;
 /// <summary>Recovers the Paxos state of a replica that lost its store, once its rows are recovered, which also needs all other replicas. Lists the partitions
 /// for which any other node has state, and fetches each partition's state from all other replicas. Afterwards the replica knows every promise and accept that
 /// it may have shared with another replica, and takes part in Paxos without further fetches.</summary>
-/// <param name="others">Returns all other members, except those that were permanently removed.</param>
+/// <param name="others">Returns the nodes to ask: see <see cref="PeersOf"/>.</param>
 /// <param name="lastLoss">The incarnation that this node took when it last lost writes.</param>
 public sealed class PaxosRecovery(PaxosHandler handler, PaxosParts parts, Func<IEnumerable<NodeId>> others, long lastLoss) : BackgroundLoop
 {
@@ -17,6 +18,19 @@ public sealed class PaxosRecovery(PaxosHandler handler, PaxosParts parts, Func<I
 
     /// <summary>Whether conditional writes through this replica still need all other replicas.</summary>
     public bool IsPending => parts.Memory.IsLost && parts.Engine.Format >= StorageAreas.PaxosSince;
+
+    /// <summary>
+    /// The other members that are or will be replicas of a range, except those that were permanently removed. Only a partition's replicas
+    /// are asked for its state, so a node that died as it joined is not waited for once its move is given up.
+    /// </summary>
+    public static IEnumerable<NodeId> PeersOf(NodeId self, ClusterMetadata metadata)
+    {
+        var ring = metadata.Ring;
+        var heldBack = ring.Tenures.Values.SelectMany(static tenures => tenures.HeldBack).SelectMany(static tenure => tenure.HeldBack!.All);
+        return metadata.Nodes.Values
+            .Where(node => !node.Tokens.IsEmpty || ring.Change?.Tokens.ContainsKey(node.Id) == true || heldBack.Contains(node.Id))
+            .Select(static node => node.Id).Except([self, .. ring.Gone]);
+    }
 
     protected override async Task RunAsync()
     {

@@ -3,6 +3,7 @@ using Coterie.Cluster.Ring;
 using Coterie.Cluster.Transport;
 using Coterie.Model;
 using Coterie.Model.Ids;
+using Coterie.Model.Metadata.Ring;
 using Coterie.Model.Wire;
 using Coterie.Raft;
 using Coterie.Replica.RaftGroups.Parts;
@@ -72,6 +73,27 @@ public sealed class LostMembershipsTests
         Pass();
 
         Assert.True(lost.AreKnown);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_node_without_tokens_is_not_waited_for_and_is_taken_to_have_stored_its_groups(bool isInGroup)
+    {
+        var (group, current, silent) = (_group.Group, Node.Current, _group[2].Self);
+        var layout = LeaderLayout.Of(current);
+        var roster = isInGroup ? group.Roster : group.Roster with { Present = 0b011 };
+        Node.Current = current with
+        {
+            Nodes = current.Nodes.SetItem(silent, current.Nodes[silent] with { Tokens = [] }),
+            Ring = current.Ring with { Leaders = layout with { Groups = layout.Groups.SetItem(group.Id, roster) } },
+        };
+        var lost = Load(Loss);
+        await using var survey = Survey(lost);
+        Answer(1);
+        Pass();
+
+        Assert.Equal((true, !isInGroup), (lost.AreKnown, lost.Excludes(group)));
     }
 
     [Fact]

@@ -18,6 +18,13 @@ public sealed class LaterGroupTests
 
     private static readonly SimulatedClusterOptions Usual = new() { Configure = Hurried.Members };
 
+    /// <summary>How far a joining node gets before it dies.</summary>
+    public enum Joining
+    {
+        Admitted,
+        Filling,
+    }
+
     [Fact]
     public void A_group_that_is_created_while_another_member_is_down_takes_writes() => Run(Usual, Leaderless, static script =>
     {
@@ -27,6 +34,33 @@ public sealed class LaterGroupTests
         CreateGroup(script);
 
         script.Must(Insert);
+    });
+
+    [Theory]
+    [InlineData(Joining.Admitted)]
+    [InlineData(Joining.Filling)]
+    public void A_node_that_died_as_it_joined_is_not_waited_for(Joining step) => Run(Usual, Leaderless, script =>
+    {
+        RefillBesideDeadJoiner(script, step);
+        script.Cluster.Nodes[2].Kill();
+
+        CreateGroup(script);
+
+        script.Must(Insert);
+    });
+
+    [Theory]
+    [InlineData(Joining.Admitted)]
+    [InlineData(Joining.Filling)]
+    public void Nor_do_conditional_writes_and_server_timestamps_wait_for_it(Joining step) => Run(Usual, Leaderless, script =>
+    {
+        script.Must("CREATE TABLE d.stamped (k bigint PRIMARY KEY) WITH timestamps = 'server'", "INSERT INTO d.stamped (k) VALUES (0)");
+        RefillBesideDeadJoiner(script, step);
+        script.Cluster.Nodes[2].Kill();
+
+        script.Must("INSERT INTO d.stamped (k) VALUES (1)", "INSERT INTO d.t (k, v) VALUES (2, 2) IF NOT EXISTS");
+
+        Assert.Equal([2L], script.Longs("SELECT v FROM d.t WHERE k = 2"));
     });
 
     [Fact]
@@ -135,6 +169,17 @@ public sealed class LaterGroupTests
     {
         GiveUpStore(script, node);
         script.Wait(2);
+    }
+
+    private static void RefillBesideDeadJoiner(Script script, Joining step)
+    {
+        var (cluster, refilled) = (script.Cluster, script.Cluster.Nodes[1]);
+        var joiner = cluster.Join();
+        script.Await(() => step == Joining.Admitted ? cluster.Newest.Nodes.Count == 4 : cluster.Newest.Ring.Change is not null);
+        joiner.Kill();
+        refilled.MoveStoreAway();
+        script.Await(() => refilled.IsServing);
+        script.Wait(40);
     }
 
     private static void CreateGroup(Script script) => script.Must(

@@ -1,14 +1,17 @@
 using Coterie.Cluster;
 using Coterie.Cluster.Transport;
+using Coterie.Model.Metadata;
 using Coterie.Model.Time;
 using Coterie.Replica.RaftGroups.Parts;
 
 namespace Coterie.Replica.RaftGroups.Restore;
 
-/// <summary>After a loss of writes, asks all other nodes once for this node's <see cref="LostMemberships"/>.</summary>
+/// <summary>After a loss of writes, asks the other nodes once for this node's <see cref="LostMemberships"/>.</summary>
 /// <remarks>
 /// A forgotten vote or acknowledgement went to a member that had stored its term before it asked. So a group of which no other node has
 /// stored anything holds none. The metadata cannot tell, because a new keyspace may continue the log of a dropped one.
+/// It can for a node without tokens, which enters a group only through a stored roster. Such a node is not asked: it may have died as it
+/// joined.
 /// </remarks>
 public sealed class MembershipSurvey(ClusterContext cluster, LostMemberships lost) : BackgroundLoop
 {
@@ -22,10 +25,11 @@ public sealed class MembershipSurvey(ClusterContext cluster, LostMemberships los
         for (var rounds = 0; !lost.AreKnown; rounds++)
         {
             var metadata = cluster.Metadata.Current;
-            var missing = metadata.Nodes.Keys.Except([cluster.Self, .. metadata.Ring.Gone, .. _answers.Keys]).ToList();
+            var missing = metadata.Nodes.Values.Where(static node => !node.Tokens.IsEmpty).Select(static node => node.Id)
+                .Except([cluster.Self, .. metadata.Ring.Gone, .. _answers.Keys]).ToList();
 
             // A peer with later metadata may know of nodes that have not been asked.
-            if (missing.Count == 0 && _answers.Values.All(answer => answer.AsOf <= metadata.Epoch.Value) && await TryRecordAsync())
+            if (missing.Count == 0 && _answers.Values.All(answer => answer.AsOf <= metadata.Epoch.Value) && await TryRecordAsync(metadata))
             {
                 return;
             }
@@ -47,11 +51,19 @@ public sealed class MembershipSurvey(ClusterContext cluster, LostMemberships los
         }
     }
 
-    private async Task<bool> TryRecordAsync()
+    /// <summary>This node's memberships in the groups that a node without tokens is in, and so may have stored.</summary>
+    private IEnumerable<GroupMembership> Assumed(ClusterMetadata metadata) =>
+        from node in metadata.Nodes.Values
+        where node.Tokens.IsEmpty && node.Id != cluster.Self && !metadata.Ring.Gone.Contains(node.Id)
+        from pair in metadata.Ring.Leaders?.Groups.AsEnumerable() ?? []
+        where pair.Value.Has(node.Id) && pair.Value.Has(cluster.Self)
+        select GroupMembership.Of(cluster.Self, pair.Key, pair.Value);
+
+    private async Task<bool> TryRecordAsync(ClusterMetadata metadata)
     {
         try
         {
-            await lost.RecordAsync(_answers.Values.SelectMany(static answer => answer.Memberships).ToHashSet());
+            await lost.RecordAsync(_answers.Values.SelectMany(static answer => answer.Memberships).Union(Assumed(metadata)).ToHashSet());
             return true;
         }
         catch (IOException)
