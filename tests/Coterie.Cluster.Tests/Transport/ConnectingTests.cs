@@ -189,12 +189,12 @@ public sealed class ConnectingTests : IAsyncLifetime
     [Fact]
     public async Task A_peer_that_cannot_read_the_format_level_is_reported_as_too_old()
     {
-        _one.FormatLevel = new FormatLevel(11);
+        var level = _one.FormatLevel = FormatLevel.Newest.LeastWritten;
         await using var three = new TestNode(_network, _time, 3, programLevel: new FormatLevel(10));
         await three.StartAsync();
 
         Assert.Equal(
-            new(ConnectFailureKind.Version, "its version is too old: it reads format levels up to 10, and the cluster uses 11"),
+            new(ConnectFailureKind.Version, $"its version is too old: it reads format levels up to 10, and the cluster uses {level}"),
             await FailureAsync(three.Id));
     }
 
