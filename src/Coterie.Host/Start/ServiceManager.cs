@@ -15,7 +15,7 @@ internal static class ServiceManager
 
     public static void Status(string status) => Notify(StatusField(status));
 
-    /// <summary>Reports that the process ends. That is final: systemd ignores a later start, and kills the process at its timeout.</summary>
+    /// <summary>Reports that the process ends. systemd then ignores a later start, and kills the process at its timeout.</summary>
     public static void Stopping() => Notify("STOPPING=1\nSTATUS=finishing requests in flight");
 
     public static string StatusField(string status) => $"STATUS={status.ReplaceLineEndings(" ")}";
