@@ -53,6 +53,9 @@ public sealed record NodeOptions
     /// <summary>Whether the node joins the existing cluster of <see cref="InitialNodes"/> instead of being one of them.</summary>
     public bool Joins { get; init; }
 
+    /// <inheritdoc cref="Admission.WouldFormAloneAsync"/>
+    public Func<Task<bool>> WouldFormAloneAsync { get; init; } = static () => Task.FromResult(false);
+
     /// <summary>The id or address of a permanently lost node that this one replaces when it joins; empty for none.</summary>
     public string Replaces { get; init; } = "";
 

@@ -196,7 +196,7 @@ public sealed class CoterieCluster : IAsyncDisposable
     }
 
     /// <summary>Returns the data directory of the node with this index, inside the cluster's directory.</summary>
-    internal static string DirectoryOf(string directory, int index) => Path.Combine(directory, $"node{index + 1}");
+    internal static string DirectoryOf(string directory, int index) => Path.GetFullPath(Path.Combine(directory, $"node{index + 1}"));
 
     /// <param name="obstacle">Returns the reason to keep waiting, or null when the wait is over.</param>
     private static async Task UntilAsync(Func<string?> obstacle, TimeSpan pause, CancellationToken cancellationToken)

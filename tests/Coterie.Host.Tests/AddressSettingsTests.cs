@@ -50,7 +50,7 @@ public sealed class AddressSettingsTests
     {
         string[] valid =
         [
-            "--ClusterName=test", "--DataDirectory=data", "--Join=127.0.0.9:7000",
+            "--ClusterName=test", "--DataDirectory=/data", "--Join=127.0.0.9:7000",
             "--Cql:Address=127.0.0.1:9042", "--Peer:Address=127.0.0.1:7000", "--Admin:Address=127.0.0.1:9180",
         ];
         problems = [];

@@ -11,7 +11,7 @@ public sealed class ConfigurationEncodingTests : IDisposable
         {
           "Cql": { "Address": "127.0.0.1:9042" }, "Peer": { "Address": "127.0.0.1:7000" }, "Admin": { "Address": "127.0.0.1:9180" },
           "ClusterName": "café", // A comment is allowed, and so is a last comma.
-          "DataDirectory": "data", "InitialNodes": [ "127.0.0.1:7000" ],
+          "DataDirectory": "/data", "InitialNodes": [ "127.0.0.1:7000" ],
         }
         """;
 

@@ -19,7 +19,7 @@ public sealed class LabMachineTests : IAsyncDisposable
         null,
         new Hashtable(),
         [
-            "--ClusterName=lab", "--DataDirectory=data", "--Lab:Enabled=true", "--InitialNodes=127.0.0.1:7000",
+            "--ClusterName=lab", "--DataDirectory=/data", "--Lab:Enabled=true", "--InitialNodes=127.0.0.1:7000",
             "--Cql:Address=127.0.0.1:9042", "--Peer:Address=127.0.0.1:7000", "--Admin:Address=127.0.0.1:9180",
         ],
         [],

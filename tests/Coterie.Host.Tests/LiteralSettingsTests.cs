@@ -69,10 +69,18 @@ public sealed class LiteralSettingsTests : IDisposable
     }
 
     [Fact]
-    public void A_relative_data_directory_gets_a_warning_with_the_full_path()
+    public void A_new_node_refuses_a_relative_data_directory()
     {
-        Assert.NotNull(Read(("DataDirectory", "data")));
-        Assert.Contains(Path.GetFullPath("data"), Assert.Single(_targets.Remarks), StringComparison.Ordinal);
+        Assert.Null(Read(("DataDirectory", "data")));
+        Assert.Contains(Path.GetFullPath("data"), Assert.Single(_problems), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_node_that_has_data_in_a_relative_directory_gets_a_warning_with_the_full_path()
+    {
+        Directory.CreateDirectory(Path.Combine(_root, "store"));
+        Assert.NotNull(Read(("DataDirectory", Path.GetRelativePath(".", _root))));
+        Assert.Contains($"Here it means {_root}", Assert.Single(_targets.Remarks), StringComparison.Ordinal);
         Assert.Empty(_targets.Doubts);
     }
 

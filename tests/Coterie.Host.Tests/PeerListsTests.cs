@@ -61,7 +61,7 @@ public sealed class PeerListsTests
     {
         string[] arguments =
         [
-            "--ClusterName=test", "--DataDirectory=data", "--Cql:Address=n1:9042", "--Peer:Address=n1:7000", "--Admin:Address=n1:9180",
+            "--ClusterName=test", "--DataDirectory=/data", "--Cql:Address=n1:9042", "--Peer:Address=n1:7000", "--Admin:Address=n1:9180",
             .. Setting("InitialNodes", initial), .. Setting("Join", join),
         ];
         problems = [];

@@ -8,7 +8,7 @@ public sealed class SettingFilesTests : IDisposable
 {
     private static readonly string[] Node =
     [
-        "--ClusterName=test", "--DataDirectory=data", "--Cql:Address=127.0.0.1:9042", "--Peer:Address=127.0.0.1:7000",
+        "--ClusterName=test", "--DataDirectory=/data", "--Cql:Address=127.0.0.1:9042", "--Peer:Address=127.0.0.1:7000",
         "--Admin:Address=127.0.0.1:9180", "--InitialNodes=127.0.0.1:7000", "--Rack=given",
     ];
 

@@ -1,5 +1,6 @@
 """The procedures that change the members or the number of copies."""
 
+import json
 import shutil
 
 import pytest
@@ -104,14 +105,30 @@ def test_replacing_and_removing_a_dead_node(site, page):
     assert shop.ids_of_sole_survivor(three[0], three[1:]) == ORDERS
 
 
+@pytest.mark.follows("guide/operate/add-node.md", "Growing a cluster of one machine")
+def test_growing_a_cluster_of_one_machine(site, page):
+    [first] = site.cluster(1)
+    second = site.machine("10.0.0.2", Join=["10.0.0.1:7000"])
+    second.begin()
+    page.says("a node on another machine waits, and its log and its `coterie status` say what to change")
+    until("the log says what to change", lambda: "replace InitialNodes with" in (second.folder / "log").read_text())
+
+    page.says("The join then continues, and no node needs a restart.")
+    first.configure(InitialNodes=[], **json.loads("{" + page.block('"Join"') + "}"))
+    second.wait_until_ready()
+    shop.settle(first, 2)
+
+
 @pytest.mark.follows("guide/operate/dead-node.md", "Rare cases")
 def test_refilling_the_first_node_of_a_cluster_that_grew(site, page):
     [first] = site.cluster(1)
+    first.configure(InitialNodes=[], Join=["10.0.0.2:7000"])
     others = [site.machine(f"10.0.0.{number}", Join=["10.0.0.1:7000"]) for number in (2, 3)]
     start(*others)
     shop.settle(first, 3)
     shop.create(first)
-    page.says("`coterie status` reminds you")
+    page.says("If it does again, or the cluster grew before 0.14.0, `coterie status` reminds you.")
+    first.configure(InitialNodes=["10.0.0.1:7000"], Join=[])
     assert "Join" in first.type("coterie status")
 
     page.says("Replace that key with `Join` before you start the node with an empty disk")

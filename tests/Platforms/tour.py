@@ -147,7 +147,7 @@ class Tour:
             self.run("cert", *arguments)
         settings = {
             "ClusterName": "secure",
-            "DataDirectory": "secure",
+            "DataDirectory": self.system.path("secure"),
             "Cql": {"Address": "127.0.0.1:9542", "Tls": "Required", "ClientCertificates": True},
             "Peer": {"Address": "127.0.0.1:7500"},
             "Admin": {"Address": "127.0.0.1:9580"},

@@ -9,12 +9,22 @@ namespace Coterie.Cluster.Metadata;
 
 /// <summary>
 /// Admits new nodes to an existing cluster. The contacted member commits the addition and replies with the metadata. Requires format level
-/// 7.
+/// 7. A cluster gets a second machine only if its first cannot form a new cluster alone; see docs/decisions/0055-lone-founder.md.
 /// </summary>
 /// <remarks>Register it for <see cref="Verb.Join"/>.</remarks>
-public sealed class Admission(MetadataService metadata, MemberSearch search, ILogger<Admission> logger) : IRequestHandler
+public sealed class Admission(ClusterContext cluster, MetadataService metadata, MemberSearch search, ILogger<Admission> logger)
+    : IRequestHandler
 {
     private const int ProblemBytesMax = 64 * 1024;
+
+    /// <summary>The timeout of a request that is passed on. It is shorter than the joining node's own.</summary>
+    private static readonly TimeSpan PassingTimeout = TimeSpan.FromSeconds(10);
+
+    /// <summary>
+    /// Whether this machine would form a new cluster without asking any other, if it started now with an empty disk. It reads the
+    /// configuration anew, so that a change needs no restart.
+    /// </summary>
+    public required Func<Task<bool>> WouldFormAloneAsync { get; init; }
 
     /// <summary>Whether a rollback is not recorded yet. A node that was admitted meanwhile would seem to have missed it.</summary>
     public Func<bool> IsRollingBack { get; init; } = static () => false;
@@ -87,6 +97,14 @@ public sealed class Admission(MetadataService metadata, MemberSearch search, ILo
         return reader.ReadString(ProblemBytesMax, "the member on the same machine");
     }
 
+    /// <summary>Whether the node is new, and would add a machine to a cluster that has one.</summary>
+    private static bool IsSecondMachine(NodeInfo node, ClusterMetadata current) =>
+        current.CountMachines() == 1 && !current.Nodes.Values.Any(member => member.Machine == node.Machine);
+
+    /// <summary>The member that the others of a cluster with one machine have joined beside; null if it is gone.</summary>
+    private static NodeInfo? FirstOfMachine(ClusterMetadata current) =>
+        current.Nodes.Values.FirstOrDefault(member => member.Machine == member.Id && !current.Ring.Gone.Contains(member.Id));
+
     private async Task AnswerAsync(NodeInfo node, string replaced, string beside, ReplyTo reply)
     {
         var listed = beside.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
@@ -105,6 +123,31 @@ public sealed class Admission(MetadataService metadata, MemberSearch search, ILo
             if (neighbour is null && listed is [var first, ..] && NodeNames.Find([node], first) is null)
             {
                 problem ??= $"{first}, which is on the same machine, must become a member first";
+            }
+
+            if (problem is null && gone is null && IsSecondMachine(node, metadata.Current))
+            {
+                var founder = FirstOfMachine(metadata.Current);
+                if (await WouldFormAloneAsync())
+                {
+                    problem = $"{founder?.Label ?? "the cluster's machine"} would form a second cluster if it lost its disk, because its "
+                        + "InitialNodes names only itself. In its configuration file, replace InitialNodes with "
+                        + $"\"Join\": [ \"{node.PeerEndPoint}\" ]. That needs no restart, "
+                        + "unless InitialNodes comes from its environment or command line";
+                }
+                else if (founder is not null && founder.Id != cluster.Self)
+                {
+                    // A node that was started with Beside has a configuration of its own, so the machine's first node decides.
+                    var request = Encode(node, replaced, beside);
+                    var answer = await cluster.Messenger.AskAsync(founder.Id, Verb.Join, request, PassingTimeout, CancellationToken.None);
+                    if (answer.Status == ReplyStatus.Ok)
+                    {
+                        reply.Send(ReplyStatus.Ok, answer.Body);
+                        return;
+                    }
+
+                    problem = $"{founder.Label} must admit the cluster's second machine, and does not answer: start it, or remove it";
+                }
             }
 
             if (problem is null)

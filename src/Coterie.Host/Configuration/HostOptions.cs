@@ -80,6 +80,9 @@ public sealed record HostOptions
     /// <summary>True if the node joins the existing cluster that <see cref="InitialNodes"/> belong to.</summary>
     public bool Joins { get; init; }
 
+    /// <summary>Runs the <see cref="FoundingCheck"/>. If that cannot tell, the answer is for the configuration at the start.</summary>
+    internal Func<Task<bool>> WouldFormAloneAsync { get; init; } = static () => Task.FromResult(false);
+
     /// <summary>The id or address of a permanently lost node that this one replaces when it joins. Empty for none.</summary>
     public string Replaces { get; init; } = "";
 

@@ -59,6 +59,17 @@ public static class HostOptionsReader
         Func<string, IEnumerable<IPAddress>>? lookUp = null)
     {
         targets = new StartTargets(null, null, null, null, null, null);
+        lookUp ??= AddressName.LookUp;
+        string[] typed = [.. arguments.Select(static argument => argument == InsecureFlag ? $"--{InsecureKey}=true" : argument)];
+        var founding = new FoundingCheck(file, found => Sources(file, environment, typed, found), lookUp);
+        return Sources(file, environment, typed, problems) is { } sources
+            ? Read(number, sources, founding, lookUp, problems, out targets)
+            : null;
+    }
+
+    /// <returns>Null if the file cannot be read. Every required key would then be reported missing.</returns>
+    private static SettingSources? Sources(string? file, IDictionary environment, string[] arguments, List<string> problems)
+    {
         var sources = new SettingSources(problems);
         sources.AddTelemetryEnvironment(environment);
         if (file is not null)
@@ -66,18 +77,22 @@ public static class HostOptionsReader
             sources.AddJsonFile(file);
             if (problems.Count > 0)
             {
-                // Without the file every required key would be reported missing.
                 return null;
             }
         }
 
         sources.AddEnvironment(environment);
-        sources.AddCommandLine(arguments.Select(argument => argument == InsecureFlag ? $"--{InsecureKey}=true" : argument));
-        return Read(number, sources, lookUp ?? AddressName.LookUp, problems, out targets);
+        sources.AddCommandLine(arguments);
+        return sources;
     }
 
     private static HostOptions? Read(
-        int number, SettingSources sources, Func<string, IEnumerable<IPAddress>> lookUp, List<string> problems, out StartTargets targets)
+        int number,
+        SettingSources sources,
+        FoundingCheck founding,
+        Func<string, IEnumerable<IPAddress>> lookUp,
+        List<string> problems,
+        out StartTargets targets)
     {
         var settings = new SettingReader(sources.All, problems, lookUp);
         LiteralSettings.Check(settings, sources.All);
@@ -173,6 +188,7 @@ public static class HostOptionsReader
             return null;
         }
 
+        var formedAlone = FoundingCheck.FormsAlone(lists, machine);
         return new HostOptions
         {
             ClusterName = clusterName,
@@ -195,6 +211,7 @@ public static class HostOptionsReader
             RejoinToken = rejoinToken,
             LookUp = lookUp,
             Joins = joins,
+            WouldFormAloneAsync = () => Task.Run(() => founding.FormsAloneNow(machine) ?? formedAlone),
             Replaces = replaces,
             Beside = beside,
             Machine = machine,

@@ -46,8 +46,10 @@ internal static partial class LiteralSettings
         }
         else if (!Path.IsPathFullyQualified(directory))
         {
-            var effect = hasRun ? "a start from another folder would not find the data" : "there is no data, so the node starts empty";
-            Tell(DirectoryKey, $"is relative to the working directory. Here it means {Path.GetFullPath(directory)}; {effect}", false);
+            // Started from another folder, the node would be empty, and could form a new cluster.
+            var effect = hasRun ? "a start from another folder would be refused" : "there is no data, so give the full path";
+            var problem = $"is relative to the working directory. Here it means {Path.GetFullPath(directory)}; {effect}";
+            Tell(DirectoryKey, problem, isRefused: !hasRun);
         }
 
         // Missing and malformed values are reported where they are read.

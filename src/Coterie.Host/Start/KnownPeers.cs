@@ -27,11 +27,10 @@ internal sealed partial class KnownPeers(string path, HostOptions options, ILogg
         using (_lock.Enter())
         {
             var listed = options.InitialNames.Length + options.FurtherNames.Length;
-            if (!options.Joins && machines > listed && !_hasWarned)
+            if (options is { Joins: false, HasOthers: true } && machines > listed && !_hasWarned)
             {
                 _hasWarned = true;
-                Action<ILogger> warn = options.HasOthers ? LogOutgrown : LogAlone;
-                warn(log);
+                LogOutgrown(log);
             }
 
             if (options.HasOthers)
@@ -60,12 +59,6 @@ internal sealed partial class KnownPeers(string path, HostOptions options, ILogg
         ? [.. File.ReadLines(path).Take(PeersMax).Select(AddressName.Parse).OfType<AddressName>()
             .Where(peer => !peer.ToEndPoint().Equals(options.PeerAddress))]
         : [];
-
-    [LoggerMessage(
-        Level = LogLevel.Warning,
-        Message = "The cluster has several nodes, but InitialNodes names only this one. After losing its disk, it would serve a new, "
-            + "empty cluster until another member reached it. Replace InitialNodes with Join, and name other members")]
-    private static partial void LogAlone(ILogger log);
 
     [LoggerMessage(
         Level = LogLevel.Warning,

@@ -21,6 +21,7 @@ internal static class NodeSettings
         InitialNodes = [.. options.InitialNames.Select(static name => name.ToEndPoint())],
         FurtherNodes = [.. options.FurtherNames.Select(static name => name.ToEndPoint())],
         Joins = options.Joins,
+        WouldFormAloneAsync = options.WouldFormAloneAsync,
         Replaces = options.Replaces,
         Beside = options.Beside,
         FormsNewCluster = options.FormNewCluster,

@@ -89,8 +89,12 @@ internal sealed class ClusterRuntime : IAsyncDisposable
         Messenger.Register(Liveness.Hearsay, Verb.Hearsay);
         Messenger.Register(hellos, Verb.Hello);
         Messenger.Register(Search, Verb.FindMember);
-        Messenger.Register(
-            new Admission(Metadata, Search, node.CreateLogger<Admission>()) { IsRollingBack = () => Timeline?.Pending is not null }, Verb.Join);
+        var admission = new Admission(Context, Metadata, Search, node.CreateLogger<Admission>())
+        {
+            IsRollingBack = () => Timeline?.Pending is not null,
+            WouldFormAloneAsync = node.Options.WouldFormAloneAsync,
+        };
+        Messenger.Register(admission, Verb.Join);
         Messenger.Register(Metadata, Verb.MetadataPrepare, Verb.MetadataAccept, Verb.MetadataCommit, Verb.MetadataPull);
         if (node.Parts.Questions is { } questions)
         {

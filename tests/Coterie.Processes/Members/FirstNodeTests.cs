@@ -1,9 +1,13 @@
+using System.Text.Json.Nodes;
 using Coterie.Model.Consistency;
 using Coterie.Processes.Fixtures;
 
 namespace Coterie.Processes.Members;
 
-/// <summary>A cluster has grown from one node, whose InitialNodes still names only itself.</summary>
+/// <summary>
+/// A cluster grows from one node, whose InitialNodes names only itself. Some tests put that key back afterwards, as it is in a cluster that
+/// grew under an earlier version.
+/// </summary>
 public sealed class FirstNodeTests : IDisposable
 {
     private const string Select = "SELECT v FROM shop.cart WHERE id = 1";
@@ -13,14 +17,36 @@ public sealed class FirstNodeTests : IDisposable
     public void Dispose() => _directory.Dispose();
 
     [Fact]
+    public async Task A_second_machine_joins_once_the_file_is_changed_and_the_first_then_forms_no_cluster()
+    {
+        var nodes = NodeConfiguration.Growing(_directory.Path, first: 1, joining: 1);
+        await using var first = await nodes[0].StartUpAsync();
+        await using var second = nodes[1].Start("--join", nodes[0].Peer.ToString());
+        await second.LineAsync($"replace InitialNodes with \"Join\": [ \"{nodes[1].Peer}\" ]");
+
+        ReplaceList(nodes[0], "Join", nodes[1]);
+        await second.LineAsync(" Up: ");
+        var status = await CoterieCommand.RunAsync("status", "--contact", nodes[0].Admin.ToString());
+        Assert.DoesNotContain("InitialNodes", status.Output, StringComparison.Ordinal);
+
+        second.Signal(PosixSignalNumber.Kill);
+        await KillAsync(first, nodes[0].DataDirectory);
+        await using var emptied = nodes[0].Start();
+        await emptied.LineAsync(nodes[1].Peer.ToString());
+        Assert.DoesNotContain(emptied.Lines, static line => line.Contains(" Up: ", StringComparison.Ordinal));
+    }
+
+    [Fact]
     [Long]
     public async Task It_rejoins_after_losing_its_disk_or_its_store_and_a_stray_cluster_stops_no_other_node()
     {
         var nodes = NodeConfiguration.Growing(_directory.Path, first: 1, joining: 2);
         await using var first = await nodes[0].StartUpAsync();
+        ReplaceList(nodes[0], "Join", nodes[1]);
         await using var second = nodes[1].Start("--join", nodes[0].Peer.ToString());
         await using var third = nodes[2].Start("--join", nodes[0].Peer.ToString());
-        await Task.WhenAll(second.LineAsync(" Up: "), third.LineAsync(" Up: "), first.LineAsync("InitialNodes names only this one"));
+        await Task.WhenAll(second.LineAsync(" Up: "), third.LineAsync(" Up: "));
+        ReplaceList(nodes[0], "InitialNodes", nodes[0]);
         await NodeMetrics.AtRestAsync(nodes[0]);
         await using var client = await Client.ConnectAsync(nodes[1].Cql);
         await client.CreateTableAsync(replicas: 3);
@@ -59,9 +85,12 @@ public sealed class FirstNodeTests : IDisposable
     {
         var nodes = NodeConfiguration.Growing(_directory.Path, first: 1, joining: 2);
         await using var machine = await nodes[0].StartUpAsync("--Nodes=2");
+        await machine.LineAsync(UpOfSecondNode(nodes[0]));
+        ReplaceList(nodes[0], "Join", nodes[1]);
         await using var second = nodes[1].Start("--join", nodes[0].Peer.ToString());
         await using var third = nodes[2].Start("--join", nodes[0].Peer.ToString());
-        await Task.WhenAll(second.LineAsync(" Up: "), third.LineAsync(" Up: "), machine.LineAsync(UpOfSecondNode(nodes[0])));
+        await Task.WhenAll(second.LineAsync(" Up: "), third.LineAsync(" Up: "));
+        ReplaceList(nodes[0], "InitialNodes", nodes[0]);
         await NodeMetrics.AtRestAsync(nodes[0]);
         await using var client = await Client.ConnectAsync(nodes[1].Cql);
         await client.CreateTableAsync(replicas: 3);
@@ -82,6 +111,14 @@ public sealed class FirstNodeTests : IDisposable
             (await CoterieCommand.RunAsync("status", "--contact", nodes[1].Admin.ToString())).Output.Contains("4 of 4", StringComparison.Ordinal));
 
         static string UpOfSecondNode(NodeConfiguration first) => $" Up: CQL {first.Address}:{first.Cql.Port + 1}";
+    }
+
+    private static void ReplaceList(NodeConfiguration node, string key, NodeConfiguration listed)
+    {
+        node.Settings.Remove("InitialNodes");
+        node.Settings.Remove("Join");
+        node.Settings[key] = new JsonArray(listed.Peer.ToString());
+        node.Write();
     }
 
     private static async Task KillAsync(CoterieProcess node, string lost)

@@ -104,9 +104,12 @@ public sealed class StartRefusalTests : IDisposable
         var node = NodeConfiguration.Cluster(_directory.Path, 1)[0];
         var right = await CoterieCommand.RunAsync("check-config", node.Write());
         Assert.Equal((0, "the configuration is valid"), (right.ExitCode, right.Output.Trim()));
-        var warned = await CoterieCommand.RunAsync("check-config", node.Write(), "--DataDirectory=data");
+        var warned = await CoterieCommand.RunAsync("check-config", node.Write(), "--Rack=$RACK", "--Join=127.0.0.2:7000");
         Assert.Equal(0, warned.ExitCode);
-        Assert.Contains("warning: command line: DataDirectory 'data' is relative", warned.Error, StringComparison.Ordinal);
+        Assert.Contains("warning: command line: Rack '$RACK' has the variable", warned.Error, StringComparison.Ordinal);
+        var relative = await CoterieCommand.RunAsync("check-config", node.Write(), "--DataDirectory=data");
+        Assert.Equal(Refused, relative.ExitCode);
+        Assert.Contains("command line: DataDirectory 'data' is relative", relative.Error, StringComparison.Ordinal);
         var wrong = await CoterieCommand.RunAsync("check-config", node.Write(), "--Cql:Tls=Required");
         Assert.Equal(Refused, wrong.ExitCode);
         Assert.Contains("Tls:Certificate is missing", wrong.Error, StringComparison.Ordinal);

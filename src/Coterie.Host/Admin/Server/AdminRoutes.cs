@@ -52,7 +52,7 @@ internal static class AdminRoutes
                         CertificateEnds = certificates?.EndsAt,
                         CertificateProblem = certificates?.Problem,
                         Backup = BackupReport.Of(node.KnownBackups),
-                        IsConfiguredAlone = !options.HasOthers && node.Metadata.CountMachines() > 1,
+                        IsConfiguredAlone = !options.HasOthers && node.Metadata.CountMachines() > 1 && await options.WouldFormAloneAsync(),
                         Cores = options.IsLab ? null : options.Cores,
                         Disk = DiskState.Of(engine),
                         StoresSetAside = NodeFiles.StoresSetAside(options.DataDirectory),
