@@ -188,11 +188,34 @@ public sealed class SchemaTests
     }
 
     [Fact]
-    public void The_replication_factor_defaults_to_one_in_both_strategies()
+    public void The_replication_factor_of_one_node_defaults_to_one_in_both_strategies()
     {
         Assert.Equal(new SimpleStrategy(1), Replication("{'class': 'SimpleStrategy'}"));
         Assert.Equal([KeyValuePair.Create("dc1", 1)], Assert.IsType<NetworkTopologyStrategy>(Replication("{'class': 'NetworkTopologyStrategy'}")).ReplicationFactors);
     }
+
+    [Theory]
+    [InlineData("{'class': 'SimpleStrategy'}", "")]
+    [InlineData("{'class': 'SimpleStrategy', 'replication_factor': '2+'}", "")]
+    [InlineData("{'class': 'SimpleStrategy', 'replication_factor': 1}", null)]
+    [InlineData("{'class': 'NetworkTopologyStrategy'}", "dc1")]
+    [InlineData("{'class': 'NetworkTopologyStrategy', 'dc1': '1+'}", "dc1")]
+    [InlineData("{'class': 'NetworkTopologyStrategy', 'dc1': '3+'}", null)]
+    [InlineData("{'class': 'NetworkTopologyStrategy', 'replication_factor': '1+'}", "dc1")]
+    [InlineData("{'class': 'NetworkTopologyStrategy', 'replication_factor': '1+', 'dc1': 1}", null)]
+    public void A_factor_is_provisional_if_it_is_missing_or_has_a_plus_sign(string map, string? provisional)
+    {
+        var create = Assert.IsType<CreateKeyspace>(_db.Compile<SchemaPlan>($"CREATE KEYSPACE x WITH replication = {map}").Change);
+        Assert.Equal(provisional, create.Keyspace.Provisional.SingleOrDefault());
+    }
+
+    [Theory]
+    [InlineData("CREATE KEYSPACE x", "+")]
+    [InlineData("CREATE KEYSPACE x", "0+")]
+    [InlineData("CREATE KEYSPACE x", "1++")]
+    [InlineData("ALTER KEYSPACE ks", "1+")]
+    public void A_plus_sign_needs_a_factor_and_a_new_keyspace(string statement, string factor) => Assert.Throws<CqlConfigurationException>(
+        () => _db.Compile($"{statement} WITH replication = {{'class': 'NetworkTopologyStrategy', 'dc1': '{factor}'}}"));
 
     [Fact]
     public void Columns_that_the_clustering_order_does_not_name_are_ascending() => Assert.Equal(

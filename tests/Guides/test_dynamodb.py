@@ -82,12 +82,13 @@ def test_giving_copies_to_the_nodes_of_a_growing_cluster(site, page):
     client = shop.dynamodb(one)
     shop.create_items(client, "accounts")
     shop.create_items(client, "carts", Tags=[{"Key": "coterie:consistency", "Value": "eventual"}])
+    one.configure(InitialNodes=[], Join=["10.0.0.2:7000"])
     two, three = [site.machine(f"10.0.0.{number}", Join=["10.0.0.1:7000"]) for number in (2, 3)]
     start(two, three)
 
-    page.says("**Do that when a cluster of one or two nodes grows.**")
-    for keyspace in ("dynamodb WITH", "dynamodb_leaderless WITH"):
-        one.type(page.step(keyspace))
+    page.says("When a cluster of one or two nodes grows, the copies [rise to three by themselves]")
+    factors = "SELECT replication FROM system_schema.keyspaces WHERE keyspace_name IN ('dynamodb', 'dynamodb_leaderless')"
+    until("the factors rise", lambda: [row["replication"]["dc1"] for row in one.rows(factors, "ONE")] == ["3", "3"])
     shop.settle(one, 3)
 
     tables = ("dynamodb.accounts", "dynamodb_leaderless.carts")

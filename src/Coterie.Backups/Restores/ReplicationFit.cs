@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Coterie.Model.Metadata;
+using Coterie.Model.Metadata.Ring;
 using Coterie.Model.Schema;
 
 namespace Coterie.Backups.Restores;
@@ -7,23 +8,46 @@ namespace Coterie.Backups.Restores;
 /// <summary>Fits a keyspace's replication to the target cluster's nodes and data centres, so that all replicas can be written.</summary>
 internal static class ReplicationFit
 {
-    public static ReplicationStrategy Of(ReplicationStrategy strategy, ClusterMetadata metadata)
+    /// <summary>Returns the keyspace to create. A factor that was capped is provisional, and so is one that was in the backup.</summary>
+    public static KeyspaceSchema Of(KeyspaceSchema keyspace, ClusterMetadata metadata)
     {
-        var nodes = metadata.Nodes.Values.GroupBy(static node => node.Datacenter).ToDictionary(static group => group.Key, static group => group.Count(), StringComparer.Ordinal);
-        if (strategy is not NetworkTopologyStrategy topology)
+        var (factors, provisional) = (ImmutableSortedDictionary.CreateBuilder<string, int>(StringComparer.Ordinal), new List<string>());
+        foreach (var (place, wasProvisional) in Wanted(keyspace, metadata))
         {
-            return strategy is SimpleStrategy simple ? new SimpleStrategy(Math.Min(simple.ReplicationFactor, metadata.Nodes.Count)) : strategy;
+            var (name, copies) = (place.Datacenter ?? ProvisionalFactors.Anywhere, place.CopiesOn(metadata.Nodes.Values));
+            factors.Add(name, copies);
+            if (wasProvisional || copies < place.Copies)
+            {
+                provisional.Add(name);
+            }
         }
 
-        var factors = topology.ReplicationFactors.Where(pair => nodes.ContainsKey(pair.Key)).ToList();
-
-        // If none of the original data centres exists here, each local one gets the highest original replication factor.
-        var most = topology.ReplicationFactors.Values.DefaultIfEmpty(1).Max();
-        var wanted = factors.Count > 0 ? factors : [.. nodes.Keys.Select(name => KeyValuePair.Create(name, most))];
-        return new NetworkTopologyStrategy(wanted.ToImmutableSortedDictionary(static pair => pair.Key, pair => Math.Min(pair.Value, nodes[pair.Key]), StringComparer.Ordinal));
+        ReplicationStrategy replication = keyspace.RequestedReplication is SimpleStrategy
+            ? new SimpleStrategy(factors[ProvisionalFactors.Anywhere])
+            : new NetworkTopologyStrategy(factors.ToImmutable());
+        return new KeyspaceSchema(keyspace.Name, replication)
+        {
+            DurableWrites = keyspace.DurableWrites,
+            Consistency = keyspace.Consistency,
+            Provisional = ProvisionalFactors.Among(provisional, replication),
+        };
     }
 
     public static string Describe(ReplicationStrategy strategy) => strategy is SimpleStrategy simple
         ? $"replication factor {simple.ReplicationFactor}"
         : $"replication {{{string.Join(", ", strategy.FactorsSeenFrom("").Select(static pair => $"'{pair.Key}': {pair.Value}"))}}}";
+
+    private static IEnumerable<(CopyPlace Place, bool IsProvisional)> Wanted(KeyspaceSchema keyspace, ClusterMetadata metadata)
+    {
+        var places = CopyPlace.Of(keyspace.RequestedReplication).ToList();
+        if (places.FindAll(place => metadata.Nodes.Values.Any(place.Has)) is [_, ..] here)
+        {
+            return here.Select(place => (place, keyspace.Provisional.Contains(place.Datacenter ?? ProvisionalFactors.Anywhere)));
+        }
+
+        // If none of the original data centres exists here, each local one gets the highest original replication factor.
+        var most = places.Max(static place => place.Copies);
+        return metadata.Nodes.Values.Select(static node => node.Datacenter).Distinct()
+            .Select(datacenter => (new CopyPlace(datacenter, most), !keyspace.Provisional.IsEmpty));
+    }
 }

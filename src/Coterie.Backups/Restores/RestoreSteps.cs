@@ -261,9 +261,12 @@ internal sealed class RestoreSteps
     /// </summary>
     private string? ReplicationNote(string keyspace)
     {
-        var then = _plan.Metadata.Keyspaces[keyspace].RequestedReplication;
-        var now = _cluster.Keyspaces.GetValueOrDefault(keyspace)?.RequestedReplication ?? ReplicationFit.Of(then, _cluster);
-        return now == then ? null : $"keyspace {keyspace} has {ReplicationFit.Describe(now)} here, and had {ReplicationFit.Describe(then)} in the backup: ALTER KEYSPACE changes that";
+        var then = _plan.Metadata.Keyspaces[keyspace];
+        var now = _cluster.Keyspaces.GetValueOrDefault(keyspace) ?? ReplicationFit.Of(then, _cluster);
+        return now.RequestedReplication == then.RequestedReplication ? null
+            : $"keyspace {keyspace} has {ReplicationFit.Describe(now.RequestedReplication)} here, "
+                + $"and had {ReplicationFit.Describe(then.RequestedReplication)} in the backup: "
+                + (now.Provisional.IsEmpty ? "ALTER KEYSPACE changes that" : "it gets three copies once there are three machines");
     }
 }
 

@@ -167,9 +167,7 @@ internal sealed class RestoredSchema(
     {
         if (!metadata().Keyspaces.ContainsKey(keyspace.Name))
         {
-            var created = new KeyspaceSchema(keyspace.Name, ReplicationFit.Of(keyspace.RequestedReplication, metadata()))
-                { DurableWrites = keyspace.DurableWrites, Consistency = keyspace.Consistency };
-            await ChangeAsync(new CreateKeyspace(created, IfNotExists: true), cancellationToken);
+            await ChangeAsync(new CreateKeyspace(ReplicationFit.Of(keyspace, metadata()), IfNotExists: true), cancellationToken);
         }
 
         // Types may depend on each other, so retry the rejected ones after creating the rest.

@@ -12,7 +12,7 @@ public sealed partial class RingProposals(NodeId self, IMetadataView metadata, I
     /// <summary>Whether this node is the first live member, and so responsible for proposing ring changes.</summary>
     public bool IsFirst(ClusterMetadata current) => ActingMember.Is(self, current, liveness);
 
-    public async Task TryAsync(MembershipChange change, CancellationToken stopping)
+    public async Task TryAsync(MetadataChange change, CancellationToken stopping)
     {
         // Do not propose a change that would be refused: each attempt would waste an epoch.
         if (MetadataTransition.Apply(metadata.Current, change) is { Changed: false } refused)
@@ -30,6 +30,7 @@ public sealed partial class RingProposals(NodeId self, IMetadataView metadata, I
                 {
                     BeginRingChange => "Ranges begin to move",
                     HoldRangesBack => "A node does not answer: ranges that need it wait for it, and the others move on",
+                    RaiseFactor raise => $"Keyspace {raise.Keyspace} gets three copies in the {raise.Place.Name}, which has three machines",
                     ChangeRack => "This node was started in another rack: rows have to move first",
                     StepRingChange { Move: RingMove.Join } => "Ranges have reached their new replicas; old and new replicas answer together",
                     StepRingChange { Move: RingMove.GoBack } => "A new replica does not answer; the old ones answer alone again",

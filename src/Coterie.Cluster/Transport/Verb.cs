@@ -50,6 +50,10 @@ public enum Verb : byte
     [Message(ConnectionClass.Bulk)]
     RingProgress = 14,
 
+    /// <summary>A node's free space, and the sizes of keyspaces that may get more copies. Since format level 13.</summary>
+    [Message(ConnectionClass.Bulk)]
+    DiskRoom = 15,
+
     /// <summary>Apply a mutation (<c>Coterie.Model.Mutations</c>). Answered after it is durable.</summary>
     [Message(IsPlaced = true)]
     Mutate = 20,

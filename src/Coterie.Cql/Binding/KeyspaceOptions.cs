@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Globalization;
 using Coterie.Cql.Syntax;
 using Coterie.Model.Metadata;
+using Coterie.Model.Metadata.Ring;
 using Coterie.Model.Schema;
 
 namespace Coterie.Cql.Binding;
@@ -12,10 +13,22 @@ internal sealed record KeyspaceOptions(ReplicationStrategy? Replication, bool? D
     private const string LocatorPrefix = "org.apache.cassandra.locator.";
     private const string ReplicationFactor = "replication_factor";
 
-    /// <summary>Cassandra's default replication factor, unless it is configured otherwise.</summary>
+    /// <summary>Cassandra's default replication factor, which ALTER KEYSPACE gives to a data centre that has none.</summary>
     private const int DefaultFactor = 1;
 
-    /// <param name="before">The replication that ALTER KEYSPACE replaces. It supplies some factors, as in Cassandra.</param>
+    /// <summary>Follows a factor of a new keyspace that is to rise to three, as in <c>'dc1': '1+'</c>.</summary>
+    private const char ProvisionalSign = '+';
+
+    /// <summary>Returns the factor of a data centre, or of the whole cluster for null.</summary>
+    /// <param name="text">The value that the statement gives under <paramref name="key"/>; null if it gives none.</param>
+    private delegate int FactorReader(string? datacenter, string? text, string key);
+
+    /// <summary>The data centres for which a new keyspace has no factor, or one with <see cref="ProvisionalSign"/>.</summary>
+    public ImmutableSortedSet<string> Provisional { get; init; } = ProvisionalFactors.None;
+
+    /// <param name="before">
+    /// The replication that ALTER KEYSPACE replaces, which supplies some factors, as in Cassandra. Null for a new keyspace.
+    /// </param>
     public static KeyspaceOptions Bind(ImmutableArray<OptionSyntax> options, ClusterMetadata metadata, ReplicationStrategy? before = null)
     {
         var bound = new KeyspaceOptions(null, null, null);
@@ -29,7 +42,7 @@ internal sealed record KeyspaceOptions(ReplicationStrategy? Replication, bool? D
 
             bound = option.Name switch
             {
-                "replication" => bound with { Replication = BindReplication(option, metadata, before) },
+                "replication" => bound.WithReplication(option, metadata, before),
                 "durable_writes" => bound with { DurableWrites = OptionValues.Boolean(option) },
                 "consistency" => bound with { Consistency = BindConsistency(option) },
                 _ => throw new CqlSyntaxException($"Unknown property '{option.Name}'"),
@@ -85,7 +98,7 @@ internal sealed record KeyspaceOptions(ReplicationStrategy? Replication, bool? D
         _ => throw new CqlConfigurationException($"Invalid value for consistency: {option.Text} is neither 'eventual' nor 'global'"),
     };
 
-    private static ReplicationStrategy BindReplication(OptionSyntax option, ClusterMetadata metadata, ReplicationStrategy? before)
+    private KeyspaceOptions WithReplication(OptionSyntax option, ClusterMetadata metadata, ReplicationStrategy? before)
     {
         var map = new SortedDictionary<string, string>(OptionValues.Map(option), StringComparer.Ordinal);
         if (!map.Remove("class", out var strategy))
@@ -94,51 +107,67 @@ internal sealed record KeyspaceOptions(ReplicationStrategy? Replication, bool? D
         }
 
         var name = strategy.StartsWith(LocatorPrefix, StringComparison.Ordinal) ? strategy[LocatorPrefix.Length..] : strategy;
-        var usual = (before as SimpleStrategy)?.ReplicationFactor ?? DefaultFactor;
-        return name switch
+        var provisional = new HashSet<string>(StringComparer.Ordinal);
+        ReplicationStrategy replication = name switch
         {
-            "SimpleStrategy" => Simple(map, usual),
-            "NetworkTopologyStrategy" => NetworkTopology(map, metadata, usual, before as NetworkTopologyStrategy),
+            "SimpleStrategy" => Simple(map, FactorIn),
+            "NetworkTopologyStrategy" => NetworkTopology(map, metadata, FactorIn, before as NetworkTopologyStrategy),
             "LocalStrategy" => throw new CqlInvalidException("Unable to use given strategy class: LocalStrategy is reserved for internal use"),
             _ => throw new CqlConfigurationException($"Replication strategy class '{strategy}' is not supported"),
         };
+        return this with { Replication = replication, Provisional = ProvisionalFactors.Among(provisional, replication) };
+
+        int FactorIn(string? datacenter, string? text, string key)
+        {
+            if (before is not null)
+            {
+                return text is null ? (before as SimpleStrategy)?.ReplicationFactor ?? DefaultFactor : Factor(text, key);
+            }
+
+            if (text is not (null or [.., ProvisionalSign]))
+            {
+                return Factor(text, key);
+            }
+
+            provisional.Add(datacenter ?? ProvisionalFactors.Anywhere);
+            return text is null ? ProvisionalFactors.Initial(metadata, datacenter) : Factor(text[..^1], key);
+        }
     }
 
-    private static SimpleStrategy Simple(SortedDictionary<string, string> map, int usual)
+    private static SimpleStrategy Simple(SortedDictionary<string, string> map, FactorReader factorIn)
     {
         if (map.Keys.FirstOrDefault(k => k != ReplicationFactor) is { } unknown)
         {
             throw new CqlConfigurationException($"Unrecognized strategy option {{{unknown}}} passed to SimpleStrategy");
         }
 
-        return new SimpleStrategy(map.TryGetValue(ReplicationFactor, out var factor) ? Factor(factor, ReplicationFactor) : usual);
+        return new SimpleStrategy(factorIn(datacenter: null, map.GetValueOrDefault(ReplicationFactor), ReplicationFactor));
     }
 
     /// <summary>
     /// As in Cassandra, replication_factor applies to every data centre that is not named and has no factor yet, and the others keep
     /// theirs. A map that names data centres and has no replication_factor excludes all others. A factor of 0 excludes one too.
     /// </summary>
-    private static NetworkTopologyStrategy NetworkTopology(SortedDictionary<string, string> map, ClusterMetadata metadata, int usual, NetworkTopologyStrategy? before)
+    private static NetworkTopologyStrategy NetworkTopology(
+        SortedDictionary<string, string> map, ClusterMetadata metadata, FactorReader factorIn, NetworkTopologyStrategy? before)
     {
         var datacenters = new SortedSet<string>(metadata.Nodes.Values.Select(n => n.Datacenter), StringComparer.Ordinal);
         var factors = ImmutableSortedDictionary.CreateBuilder<string, int>(StringComparer.Ordinal);
         var isEmpty = map.Count == 0;
         if (map.Remove(ReplicationFactor, out var everywhere) || isEmpty)
         {
-            var factor = everywhere is null ? usual : Factor(everywhere, ReplicationFactor);
-            foreach (var datacenter in datacenters)
+            // The factor must be valid even if every data centre has its own.
+            factorIn(datacenter: null, everywhere, ReplicationFactor);
+            foreach (var datacenter in datacenters.Except(map.Keys))
             {
+                var factor = factorIn(datacenter, everywhere, ReplicationFactor);
                 factors[datacenter] = before?.ReplicationFactors.GetValueOrDefault(datacenter, factor) ?? factor;
             }
         }
 
-        foreach (var (datacenter, factor) in map)
+        foreach (var (datacenter, factor) in map.Where(static pair => pair.Value != "0"))
         {
-            factors.Remove(datacenter);
-            if (factor != "0")
-            {
-                factors.Add(datacenter, Factor(factor, datacenter));
-            }
+            factors.Add(datacenter, factorIn(datacenter, factor, datacenter));
         }
 
         return factors.Count > 0

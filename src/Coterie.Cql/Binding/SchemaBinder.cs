@@ -33,7 +33,12 @@ internal static class SchemaBinder
         }
 
         var keyspace = new KeyspaceSchema(create.Name, options.Replication ?? throw new CqlInvalidException("Missing mandatory option 'replication'"));
-        keyspace = keyspace with { DurableWrites = options.DurableWrites ?? true, Consistency = options.Consistency ?? KeyspaceConsistency.Eventual };
+        keyspace = keyspace with
+        {
+            DurableWrites = options.DurableWrites ?? true,
+            Consistency = options.Consistency ?? KeyspaceConsistency.Eventual,
+            Provisional = options.Provisional,
+        };
         return Plan(new CreateKeyspace(keyspace, create.IfNotExists), "CREATED", create.Name, null);
     }
 

@@ -4,6 +4,7 @@ using Coterie.Dynamo.Streams;
 using Coterie.Dynamo.Tables;
 using Coterie.Model.Items;
 using Coterie.Model.Metadata;
+using Coterie.Model.Metadata.Ring;
 using Coterie.Model.Schema;
 
 namespace Coterie.Dynamo.Requests;
@@ -11,8 +12,6 @@ namespace Coterie.Dynamo.Requests;
 /// <summary>Binds CreateTable.</summary>
 internal static class CreateTableBinder
 {
-    private const int CopiesMax = 3;
-
     public static CreateTablePlan Bind(Fields request, DynamoScope scope)
     {
         UnsupportedFeatures.CheckTable(request);
@@ -71,8 +70,10 @@ internal static class CreateTableBinder
                 : throw DynamoException.Validation($"The table belongs in keyspace {name}, which must have consistency = '{consistency.ToString().ToLowerInvariant()}' and does not");
         }
 
-        var copies = metadata.Nodes.Values.CountBy(static node => node.Datacenter)
-            .ToImmutableSortedDictionary(static nodes => nodes.Key, static nodes => Math.Min(nodes.Value, CopiesMax), StringComparer.Ordinal);
-        return new KeyspaceSchema(name, new NetworkTopologyStrategy(copies)) { Consistency = consistency };
+        var copies = metadata.Nodes.Values.CountBy(static node => node.Datacenter).ToImmutableSortedDictionary(
+            static nodes => nodes.Key, static nodes => Math.Min(nodes.Value, ProvisionalFactors.Goal), StringComparer.Ordinal);
+        var replication = new NetworkTopologyStrategy(copies);
+        var provisional = ProvisionalFactors.Among(copies.Keys, replication);
+        return new KeyspaceSchema(name, replication) { Consistency = consistency, Provisional = provisional };
     }
 }

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Net;
 using Coterie.Model.Feeds;
 using Coterie.Model.Formats;
+using Coterie.Model.Metadata.Ring;
 using Coterie.Model.Schema;
 using Coterie.Model.Time;
 using Coterie.Model.Types;
@@ -61,10 +62,21 @@ public sealed record ResetFloors(CreationTime Floor = default) : MetadataChange
         new ResetFloors(new CreationTime((now + Delay).ToUnixTimeMilliseconds()));
 }
 
-public sealed record CreateKeyspace(KeyspaceSchema Keyspace, bool IfNotExists) : MetadataChange;
+public sealed record CreateKeyspace(KeyspaceSchema Keyspace, bool IfNotExists) : MetadataChange
+{
+    public override MetadataChange At(DateTimeOffset now, FormatLevel level) =>
+        level < ProvisionalFactors.Since ? this with { Keyspace = Keyspace with { Provisional = ProvisionalFactors.None } } : this;
+}
 
 /// <summary>ALTER KEYSPACE. A null option is left unchanged. <paramref name="Consistency"/> can change only while there are no tables.</summary>
-public sealed record AlterKeyspace(string Name, bool IfExists, ReplicationStrategy? Replication, bool? DurableWrites, KeyspaceConsistency? Consistency) : MetadataChange;
+public sealed record AlterKeyspace(
+    string Name, bool IfExists, ReplicationStrategy? Replication, bool? DurableWrites, KeyspaceConsistency? Consistency) : MetadataChange
+{
+    /// <summary>The factors that are provisional afterwards. Empty for a user's statement, which chooses all of them.</summary>
+    public ImmutableSortedSet<string> Provisional { get; init; } = ProvisionalFactors.None;
+
+    public override FormatLevel LeastLevel => Provisional.IsEmpty ? FormatLevel.Zero : ProvisionalFactors.Since;
+}
 
 public sealed record DropKeyspace(string Name, bool IfExists) : DroppingChange
 {

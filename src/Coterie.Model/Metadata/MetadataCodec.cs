@@ -92,6 +92,9 @@ public static class MetadataCodec
 
         // Since level 12.
         RecordRollback = 25,
+
+        // Since level 13.
+        RaiseFactor = 26,
     }
 
     public static byte[] Encode(MetadataChange change)
@@ -141,6 +144,11 @@ public static class MetadataCodec
             case AlterKeyspace alter:
                 writer.WriteByte((byte)ChangeKind.AlterKeyspace);
                 SchemaCodec.WriteAlteration(writer, alter);
+                break;
+            case RaiseFactor raise:
+                writer.WriteByte((byte)ChangeKind.RaiseFactor);
+                writer.WriteString(raise.Keyspace);
+                writer.WriteString(raise.Datacenter);
                 break;
             case DropKeyspace drop:
                 writer.WriteByte((byte)ChangeKind.DropKeyspace);
@@ -251,6 +259,8 @@ public static class MetadataCodec
         },
         ChangeKind.CreateKeyspace => ReadCreateKeyspace(ref reader),
         ChangeKind.AlterKeyspace => SchemaCodec.ReadAlteration(ref reader),
+        ChangeKind.RaiseFactor => new RaiseFactor(
+            reader.ReadString(NameBytesMax, "keyspace name"), reader.ReadString(NameBytesMax, "data centre")),
         ChangeKind.CreateTable => ReadCreateTable(ref reader),
         ChangeKind.AlterTable => AlterationCodec.Read(ref reader),
         ChangeKind.ChangeItemTable => ItemTableCodec.ReadChange(ref reader),

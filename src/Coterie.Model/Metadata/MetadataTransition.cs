@@ -85,6 +85,7 @@ public static class MetadataTransition
         ChangeAddresses moved => AddressTransition.Apply(next, moved),
         CreateKeyspace create => Create(next, create),
         AlterKeyspace alter => Alter(next, alter),
+        RaiseFactor raise => raise.ApplyTo(next),
         DropKeyspace drop => Drop(next, drop),
         CreateTable create => Create(next, create),
         AlterTable alter => Alter(next, alter),
@@ -172,7 +173,8 @@ public static class MetadataTransition
         }
 
         // A new keyspace has no tables, because only a table's own log entry can assign its storage id.
-        return Done(WithKeyspace(metadata, keyspace with { Tables = keyspace.Tables.Clear() }));
+        var provisional = ProvisionalFactors.Among(keyspace.Provisional, keyspace.Replication);
+        return Done(WithKeyspace(metadata, keyspace with { Tables = keyspace.Tables.Clear(), Provisional = provisional }));
     }
 
     private static ChangeOutcome Alter(ClusterMetadata metadata, AlterKeyspace alter)
@@ -182,12 +184,14 @@ public static class MetadataTransition
             return alter.IfExists ? NothingToDo(metadata) : UnknownKeyspace(metadata, alter.Name);
         }
 
+        var asked = alter.Replication ?? keyspace.RequestedReplication;
+        var provisional = ProvisionalFactors.Among(alter.Provisional, asked);
         var altered = keyspace with
         {
             DurableWrites = alter.DurableWrites ?? keyspace.DurableWrites,
             Consistency = alter.Consistency ?? keyspace.Consistency,
+            Provisional = provisional.SetEquals(keyspace.Provisional) ? keyspace.Provisional : provisional,
         };
-        var asked = alter.Replication ?? keyspace.RequestedReplication;
         if (altered == keyspace && asked == keyspace.RequestedReplication)
         {
             return NothingToDo(metadata);

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Collections.Immutable;
 using Coterie.Model.Feeds;
 using Coterie.Model.Items;
+using Coterie.Model.Metadata.Ring;
 using Coterie.Model.Schema;
 using Coterie.Model.Types;
 using Coterie.Model.Wire;
@@ -21,6 +22,9 @@ internal static class SchemaCodec
     private const byte LeaderBasedFlag = 2;
     private const byte ReplicationFlag = 4;
     private const byte DroppedTablesFlag = 8;
+
+    /// <summary>Set from format level 13 if a list of the data centres with provisional factors follows the replication.</summary>
+    private const byte ProvisionalFlag = 0x10;
 
     /// <summary>A flag in a table's timestamp source byte, since format level 8: its DynamoDB settings follow the options.</summary>
     private const byte ItemsFlag = 0x80;
@@ -55,12 +59,13 @@ internal static class SchemaCodec
         var toCome = canAlter ? keyspace.PendingReplication : null;
         var hasDropped = canAlter && !keyspace.Dropped.IsEmpty;
         writer.WriteByte((byte)((keyspace.DurableWrites ? DurableWritesFlag : 0) | (keyspace.IsLeaderBased ? LeaderBasedFlag : 0)
-            | (toCome is null ? 0 : ReplicationFlag) | (hasDropped ? DroppedTablesFlag : 0)));
+            | (toCome is null ? 0 : ReplicationFlag) | (hasDropped ? DroppedTablesFlag : 0) | FlagOf(keyspace.Provisional)));
         if (toCome is not null)
         {
             WriteReplication(writer, toCome);
         }
 
+        WriteProvisional(writer, keyspace.Provisional);
         writer.WriteInt32(keyspace.Tables.Count);
         foreach (var table in keyspace.Tables.Values)
         {
@@ -91,8 +96,10 @@ internal static class SchemaCodec
         var name = reader.ReadString(TextBytesMax, "keyspace name");
         var replication = ReadReplication(ref reader);
         var flags = reader.ReadByte();
-        Require((flags & ~(DurableWritesFlag | LeaderBasedFlag | (canAlter ? ReplicationFlag | DroppedTablesFlag : 0))) == 0, "unknown flags of a keyspace");
+        var known = DurableWritesFlag | LeaderBasedFlag | ProvisionalFlag | (canAlter ? ReplicationFlag | DroppedTablesFlag : 0);
+        Require((flags & ~known) == 0, "unknown flags of a keyspace");
         var toCome = (flags & ReplicationFlag) != 0 ? ReadReplication(ref reader) : null;
+        var provisional = ReadProvisional(ref reader, flags);
         var tables = ImmutableSortedDictionary.CreateBuilder<string, TableSchema>(StringComparer.Ordinal);
         var count = reader.ReadCount(Limits.TablesMax, LeastTableBytes, "tables");
         string? last = null;
@@ -109,6 +116,7 @@ internal static class SchemaCodec
         {
             Consistency = (flags & LeaderBasedFlag) != 0 ? KeyspaceConsistency.Global : KeyspaceConsistency.Eventual,
             PendingReplication = toCome,
+            Provisional = provisional,
             Types = canAlter ? ReadTypes(ref reader, name) : new KeyspaceSchema(name, replication).Types,
             Dropped = (flags & DroppedTablesFlag) != 0 ? ReadDroppedTables(ref reader, name) : new KeyspaceSchema(name, replication).Dropped,
         };
@@ -119,12 +127,15 @@ internal static class SchemaCodec
     {
         writer.WriteBoolean(alter.IfExists);
         writer.WriteString(alter.Name);
-        writer.WriteByte((byte)((alter.DurableWrites is null ? 0 : DurableWritesFlag) | (alter.Consistency is null ? 0 : LeaderBasedFlag) | (alter.Replication is null ? 0 : ReplicationFlag)));
+        writer.WriteByte((byte)((alter.DurableWrites is null ? 0 : DurableWritesFlag) | (alter.Consistency is null ? 0 : LeaderBasedFlag)
+            | (alter.Replication is null ? 0 : ReplicationFlag) | FlagOf(alter.Provisional)));
         writer.WriteByte((byte)((alter.DurableWrites == true ? DurableWritesFlag : 0) | (alter.Consistency == KeyspaceConsistency.Global ? LeaderBasedFlag : 0)));
         if (alter.Replication is { } replication)
         {
             WriteReplication(writer, replication);
         }
+
+        WriteProvisional(writer, alter.Provisional);
     }
 
     public static AlterKeyspace ReadAlteration(ref ByteReader reader)
@@ -133,14 +144,18 @@ internal static class SchemaCodec
         var name = reader.ReadString(TextBytesMax, "keyspace name");
         var given = reader.ReadByte();
         var flags = reader.ReadByte();
-        Require((given & ~(DurableWritesFlag | LeaderBasedFlag | ReplicationFlag)) == 0, "unknown options of a keyspace");
+        Require((given & ~(DurableWritesFlag | LeaderBasedFlag | ReplicationFlag | ProvisionalFlag)) == 0, "unknown options of a keyspace");
         Require((flags & ~(given & (DurableWritesFlag | LeaderBasedFlag))) == 0, "flags of a keyspace that are not given");
         return new AlterKeyspace(
             name,
             ifExists,
             (given & ReplicationFlag) != 0 ? ReadReplication(ref reader) : null,
             (given & DurableWritesFlag) != 0 ? (flags & DurableWritesFlag) != 0 : null,
-            (given & LeaderBasedFlag) != 0 ? (flags & LeaderBasedFlag) != 0 ? KeyspaceConsistency.Global : KeyspaceConsistency.Eventual : null);
+            (given & LeaderBasedFlag) == 0 ? null
+                : (flags & LeaderBasedFlag) != 0 ? KeyspaceConsistency.Global : KeyspaceConsistency.Eventual)
+        {
+            Provisional = ReadProvisional(ref reader, given),
+        };
     }
 
     public static void WriteTable(IBufferWriter<byte> writer, TableSchema table)
@@ -294,6 +309,36 @@ internal static class SchemaCodec
         var type = CqlTypeParser.Parse(name);
         Require(type.Definition == name, "a type that is not written in its one form");
         return type;
+    }
+
+    private static int FlagOf(ImmutableSortedSet<string> provisional) => provisional.IsEmpty ? 0 : ProvisionalFlag;
+
+    private static void WriteProvisional(IBufferWriter<byte> writer, ImmutableSortedSet<string> datacenters)
+    {
+        if (!datacenters.IsEmpty)
+        {
+            writer.WriteInt32(datacenters.Count);
+            foreach (var datacenter in datacenters)
+            {
+                writer.WriteString(datacenter);
+            }
+        }
+    }
+
+    private static ImmutableSortedSet<string> ReadProvisional(ref ByteReader reader, byte flags)
+    {
+        var datacenters = ProvisionalFactors.None;
+        if ((flags & ProvisionalFlag) != 0)
+        {
+            var count = reader.ReadCount(Limits.NodesMax, sizeof(int), "provisional factors");
+            Require(count > 0, "an empty list of provisional factors");
+            for (var i = 0; i < count; i++)
+            {
+                datacenters = datacenters.Add(Ascending(datacenters.Max, reader.ReadString(TextBytesMax, "data centre"), "data centre"));
+            }
+        }
+
+        return datacenters;
     }
 
     private static void WriteReplication(IBufferWriter<byte> writer, ReplicationStrategy replication)

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Coterie.Model.Metadata;
+using Coterie.Model.Metadata.Ring;
 using Coterie.Model.Types;
 
 namespace Coterie.Model.Schema;
@@ -66,6 +67,9 @@ public sealed record KeyspaceSchema(
 
     /// <summary>The replication that users last requested, and that is shown to them.</summary>
     public ReplicationStrategy RequestedReplication => PendingReplication ?? Replication;
+
+    /// <summary>The data centres whose requested factor nobody chose, and is below three (<see cref="ProvisionalFactors"/>).</summary>
+    public ImmutableSortedSet<string> Provisional { get; init; } = ProvisionalFactors.None;
 
     /// <summary>The user-defined types by name, not frozen. Tables and other types embed these same definitions.</summary>
     public ImmutableSortedDictionary<string, UserType> Types { get; init; } = NoTypes;

@@ -92,6 +92,7 @@ internal sealed class ReplicaRuntime : IAsyncDisposable
         _floors = new FloorWatch(node, deletes.Index);
         Progress = new RingProgressHandler(cluster.Metadata, deletes.Index);
         cluster.Messenger.Register(Progress, Verb.RingProgress);
+        cluster.Messenger.Register(new DiskRoomHandler(cluster.Metadata, node.Engine), Verb.DiskRoom);
         Traces = new TraceReader(new TraceLog(cluster.Self, node.Time, node.Parts.Ids, node.Parts.Traces), cluster.Metadata, cluster.Messenger, cluster.Self);
         cluster.Messenger.Register(Traces, Verb.TraceRead);
         AntiEntropy = new AntiEntropy(node, cluster, _tables, deletes);

@@ -26,7 +26,11 @@ internal static class DatacenterRemoval
         {
             if (Without(keyspace.RequestedReplication, lost, heir, staying) is { } replication)
             {
-                yield return new AlterKeyspace(keyspace.Name, IfExists: true, replication, null, null);
+                // Giving up a data centre chooses no factor. An heir's factor is provisional if the lost one was.
+                var isInherited = keyspace.Provisional.Contains(lost)
+                    && keyspace.RequestedReplication.FactorsSeenFrom(heir).GetValueOrDefault(heir) == 0;
+                var provisional = ProvisionalFactors.Among(keyspace.Provisional.Union(isInherited ? [heir] : []), replication);
+                yield return new AlterKeyspace(keyspace.Name, IfExists: true, replication, null, null) { Provisional = provisional };
             }
         }
 

@@ -1,7 +1,6 @@
 using System.Text.Json;
 using Coterie.Clients;
 using Coterie.Clients.Events;
-using Coterie.Testing;
 
 namespace Coterie.Cli.Tests.Manual;
 
@@ -49,26 +48,6 @@ public sealed class GuideStatementsTests
             {statements}
             """,
             Cancel);
-    }
-
-    [Fact]
-    public async Task The_statements_for_a_growing_cluster_give_both_keyspaces_of_DynamoDB_three_copies()
-    {
-        const string OneCopy = "replication = {'class': 'NetworkTopologyStrategy', 'dc1': 1}";
-        var page = await File.ReadAllLinesAsync(RepositoryFiles.PathOf("docs/guide/dynamodb/kinds-of-table.md"), Cancel);
-        var settings = new Dictionary<string, string> { ["Datacenter"] = "dc1" };
-        await using var cluster = await PatientCluster.StartAsync(new CoterieClusterOptions { Nodes = 1, Settings = settings });
-
-        await cluster.ExecuteScriptAsync(
-            $"""
-            CREATE KEYSPACE dynamodb WITH {OneCopy} AND consistency = 'global';
-            CREATE KEYSPACE dynamodb_leaderless WITH {OneCopy};
-            {string.Concat(page.Where(static line => line.StartsWith("    ALTER KEYSPACE", StringComparison.Ordinal)))}
-            """,
-            Cancel);
-
-        var keyspaces = cluster.Nodes[0].Metadata.Keyspaces.Values.Where(static keyspace => !keyspace.IsStartCheck);
-        Assert.Equal([3, 3], keyspaces.Select(static keyspace => keyspace.RequestedReplication.FactorsSeenFrom("dc1")["dc1"]));
     }
 
     /// <summary>Returns the CQL of a topic's entry page, and then that of its subpages in name order.</summary>

@@ -28,6 +28,23 @@ public sealed class MigrationTests : IDisposable
     }
 
     [Fact]
+    public async Task Factors_that_are_capped_or_that_nobody_chose_are_provisional_in_the_target()
+    {
+        await using var source = await PatientCluster.StartAsync(1);
+        await using var target = await PatientCluster.StartAsync(1);
+        await ExecuteAsync(
+            source,
+            Keyspace,
+            "CREATE KEYSPACE capped WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 3}",
+            "CREATE KEYSPACE unchosen WITH replication = {'class': 'SimpleStrategy'}");
+
+        Assert.True(await MigrateAsync(source, target), _output.ToString());
+
+        var provisional = target.Nodes[0].Metadata.Keyspaces.Values.Where(static keyspace => !keyspace.Provisional.IsEmpty);
+        Assert.Equal(["capped", "unchosen"], provisional.Select(static keyspace => keyspace.Name));
+    }
+
+    [Fact]
     public async Task A_later_run_copies_changes_and_keeps_writes_made_on_the_target()
     {
         await using var source = await PatientCluster.StartAsync(1);

@@ -8,7 +8,9 @@ public sealed class ReplicationFitTests
 
     [Theory]
     [InlineData("SimpleStrategy replication_factor=3", "dc1=3", "dc1=3")]
-    [InlineData("SimpleStrategy replication_factor=3", "dc1=1", "dc1=1")]
+    [InlineData("SimpleStrategy replication_factor=3", "dc1=1", "dc1=1+")]
+    [InlineData("SimpleStrategy replication_factor=1", "dc1=1", "dc1=1")]
+    [InlineData("NetworkTopologyStrategy east=5 west=5", "east=2 west=4", "east=2+ west=4")]
     [InlineData("NetworkTopologyStrategy east=2 west=3", "dc1=5", "dc1=3")]
     [InlineData("NetworkTopologyStrategy east=3/1", "dc1=5", "dc1=3")]
     [InlineData("NetworkTopologyStrategy east=2 west=3", "east=3 west=3 north=3", "east=2 west=3")]
@@ -27,6 +29,19 @@ public sealed class ReplicationFitTests
     {
         Assert.Equal("west=2", Fitted("SimpleStrategy replication_factor=3", "east=3 west=3", new() { ["west"] = 2 }));
         Assert.Throws<FormatException>(() => Fitted("SimpleStrategy replication_factor=3", "east=3", new() { ["west"] = 2 }));
+    }
+
+    [Theory]
+    [InlineData("east", "east", "1+")]
+    [InlineData("west", "east", "1")]
+    [InlineData("east", "north", "1+")]
+    public void A_factor_that_nobody_chose_stays_provisional_unless_the_option_gives_it(string provisional, string target, string expected)
+    {
+        var replication = new Dictionary<string, string> { ["class"] = "NetworkTopologyStrategy", ["east"] = "1", ["west"] = "1" };
+        var keyspace = new KeyspaceDefinition("k", replication, true) { Provisional = [provisional] };
+        Dictionary<string, int> nodes = new() { [target] = 3 }, option = new() { [target] = 1 };
+        Assert.Equal(expected, new ReplicationFit(nodes, None).Of(keyspace)[target]);
+        Assert.Equal("1", new ReplicationFit(nodes, option).Of(keyspace)[target]);
     }
 
     private static string Fitted(string source, string target, Dictionary<string, int> chosen)

@@ -70,15 +70,22 @@ public sealed class RestorePlanTests
     }
 
     [Theory]
-    [InlineData(3, 1, 1)]
-    [InlineData(3, 5, 3)]
-    public void The_replication_factor_is_capped_at_the_node_count(int wanted, int nodes, int copies)
+    [InlineData(3, false, 1, 1, true)]
+    [InlineData(3, false, 5, 3, false)]
+    [InlineData(5, false, 4, 4, false)]
+    [InlineData(1, false, 1, 1, false)]
+    [InlineData(1, true, 5, 1, true)]
+    public void A_factor_is_capped_at_the_node_count_provisionally(int wanted, bool was, int nodes, int copies, bool isProvisional)
     {
         var cluster = Members.Of([.. Enumerable.Range(1, nodes).Select(static number => Members.Node(number, "here"))]);
-        Assert.Equal(new SimpleStrategy(copies), ReplicationFit.Of(new SimpleStrategy(wanted), cluster));
-        foreach (var datacenter in new[] { "here", "elsewhere" })
+        Check(new SimpleStrategy(wanted), "", new SimpleStrategy(copies), "");
+        Check(Topology("here", wanted), "here", Topology("here", copies), "here");
+        Check(Topology("elsewhere", wanted), "elsewhere", Topology("here", copies), "here");
+
+        void Check(ReplicationStrategy then, string there, ReplicationStrategy now, string here)
         {
-            Assert.Equal(Topology("here", copies), ReplicationFit.Of(Topology(datacenter, wanted), cluster));
+            var fitted = ReplicationFit.Of(new KeyspaceSchema("k", then) { Provisional = was ? [there] : [] }, cluster);
+            Assert.Equal((now, isProvisional ? here : null), (fitted.Replication, fitted.Provisional.SingleOrDefault()));
         }
     }
 

@@ -104,6 +104,22 @@ public sealed class LayoutTests
             advice?.Next.Split('`')[1]);
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public void Only_a_chosen_factor_gets_the_advice_to_alter_it(int copies)
+    {
+        var cluster = Regions("a", "a");
+        var quorum = copies == 1 ? Quorum(1, 1, 1) : Quorum(2, 1, 1, 2);
+        cluster.Placement = cluster.Placement! with { Layouts = [new(["carts", "shop"], "QUORUM", [quorum])], Provisional = ["carts"] };
+        Assert.Contains(copies == 1 ? "ALTER KEYSPACE shop" : "ALTER KEYSPACE", Next(), StringComparison.Ordinal);
+
+        cluster.Placement = cluster.Placement with { Provisional = ["carts", "shop"] };
+        Assert.StartsWith("The copies rise to three by themselves", Next(), StringComparison.Ordinal);
+
+        string Next() => cluster.Survey.Advice().Single(static advice => advice.Kind.StartsWith("only-", StringComparison.Ordinal)).Next;
+    }
+
     private static IEnumerable<string> AdviceOf(FakeCluster cluster) => cluster.Survey.Advice().Select(static advice => advice.Headline);
 
     /// <summary>

@@ -44,6 +44,16 @@ public sealed class DatacenterRemovalTests
     }
 
     [Theory]
+    [InlineData("dc1=1 lost=3", "dc1", "dc1")]
+    [InlineData("dc1=1 lost=1", "lost", null)]
+    [InlineData("lost=1", "lost", "dc1")]
+    public void A_factor_that_nobody_chose_stays_provisional(string replication, string before, string? after)
+    {
+        _replica.ChangeKeyspace(keyspace => keyspace with { Replication = Parse(replication), Provisional = [before] });
+        Assert.Equal(after, Changes().OfType<AlterKeyspace>().Single().Provisional.SingleOrDefault());
+    }
+
+    [Theory]
     [InlineData(KeyspaceConsistency.Global, true, true)]
     [InlineData(KeyspaceConsistency.Global, false, false)]
     [InlineData(KeyspaceConsistency.Eventual, true, false)]

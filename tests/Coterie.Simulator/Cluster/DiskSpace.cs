@@ -20,6 +20,8 @@ public sealed class DiskSpace(Probes probes)
 
         public override bool IsRunningFull => disk.Capacity is { } capacity && ApproximateBytes() > capacity * RunningFull;
 
+        public override long? FreeBytes => disk.Capacity is { } capacity ? Math.Max(0, capacity - ApproximateBytes()) : null;
+
         public override ValueTask CommitAsync(StorageBatch batch)
         {
             _usedMax = _usedMax > disk.Capacity ? ApproximateBytes() : _usedMax;

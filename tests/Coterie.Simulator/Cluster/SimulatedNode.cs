@@ -7,6 +7,7 @@ using Coterie.Model;
 using Coterie.Model.Formats;
 using Coterie.Model.Ids;
 using Coterie.Model.Metadata;
+using Coterie.Model.Metadata.Ring;
 using Coterie.Node;
 using Coterie.Replica.Stores;
 using Coterie.Simulator.Backups;
@@ -321,6 +322,7 @@ public sealed class SimulatedNode
     private static bool HasNoMove(ClusterMetadata metadata) =>
         metadata.Ring is { IsMoving: false, Leaving.IsEmpty: true, Racks.IsEmpty: true }
         && metadata.Stored.Values.All(static keyspace => keyspace.PendingReplication is null)
+        && !ProvisionalFactors.Due(metadata).Any()
         && metadata.Ring.Leaders?.Groups.Values.Any(static roster => roster.IsMoving) != true;
 
     // The second byte holds the high bits of the number, because clients use the third byte (10.0.x.y).

@@ -11,6 +11,8 @@ public abstract class WrappedEngine(IStorageEngine inner) : IStorageEngine
 
     public virtual bool IsRunningFull => inner.IsRunningFull;
 
+    public virtual long? FreeBytes => inner.FreeBytes;
+
     protected IStorageEngine Inner => inner;
 
     public virtual ValueTask CommitAsync(StorageBatch batch) => inner.CommitAsync(batch);

@@ -20,7 +20,10 @@ internal sealed class Features(SwarmPlan plan, SeededRandom random, BackupSchedu
     private byte _network = 50;
 
     private Replication Replication =>
-        new(plan.Copies, plan.DatacentersWithCopies, MindsRacks: plan.Datacenters > 1 || plan.Has(Layout.SeveralRacks));
+        new(plan.Copies, plan.DatacentersWithCopies, MindsRacks: plan.Datacenters > 1 || plan.Has(Layout.SeveralRacks))
+        {
+            IsProvisional = plan.Has(Layout.ProvisionalCopies),
+        };
 
     /// <summary>The pause between a client's requests. It is longer in runs with sweeps, which last several times as long.</summary>
     private TimeSpan ThinkTime => TimeSpan.FromMilliseconds(plan.Sweeps ? 1200 : 250);

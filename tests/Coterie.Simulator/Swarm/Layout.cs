@@ -41,4 +41,7 @@ public enum Layout : byte
 
     /// <summary>An operator compacts a node every few seconds.</summary>
     Compacted,
+
+    /// <summary>The one or two copies are provisional, so they rise to three in each data centre that has or gets three machines.</summary>
+    ProvisionalCopies,
 }

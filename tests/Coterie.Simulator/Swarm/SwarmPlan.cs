@@ -39,6 +39,7 @@ public sealed class SwarmPlan
         ChoosePast(hasPast);
         ChooseLimits();
         AddByChance(Layout.Compacted, 0.3);
+        AddByChance(Layout.ProvisionalCopies, Copies < 3 ? 0.35 : 0);
         _traits.RemoveAll((without ?? []).Contains);
     }
 

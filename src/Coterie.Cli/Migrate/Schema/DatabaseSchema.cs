@@ -14,6 +14,9 @@ internal sealed record KeyspaceDefinition(string Name, IReadOnlyDictionary<strin
 {
     /// <summary>Coterie only: the Raft leader assigns write timestamps, and ignores those of the client.</summary>
     public bool IsLeaderBased { get; init; }
+
+    /// <summary>The keys of <see cref="Replication"/> whose factors nobody chose. Only Coterie has such factors.</summary>
+    public IReadOnlyList<string> Provisional { get; init; } = [];
 }
 
 internal sealed record TypeDefinition(string Keyspace, string Name, IReadOnlyList<(string Name, string Type)> Fields);

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Coterie.Model.Metadata.Ring;
 
 namespace Coterie.Cli.Migrate.Schema;
 
@@ -18,11 +19,15 @@ internal sealed class ReplicationFit(IReadOnlyDictionary<string, int> datacenter
             throw new FormatException($"there is no data centre {unknown} in the target, only {Known}");
         }
 
-        // Cap each factor at the data centre's node count, since there can be no more replicas than nodes.
+        // Cap each factor at the data centre's node count, since there can be no more replicas than nodes. The plus sign makes a
+        // factor that is capped, or that nobody chose in the source, rise to three.
         var result = new Dictionary<string, string>(StringComparer.Ordinal) { ["class"] = "NetworkTopologyStrategy" };
         foreach (var (name, factor) in factors)
         {
-            result[name] = Math.Min(factor, datacenters[name]).ToString(CultureInfo.InvariantCulture);
+            var copies = Math.Min(factor, datacenters[name]);
+            var wasProvisional = keyspace.Provisional.Any(key => key == name || !keyspace.Replication.ContainsKey(name));
+            var isProvisional = copies < ProvisionalFactors.Goal && (copies < factor || (wasProvisional && chosen.Count == 0));
+            result[name] = copies.ToString(CultureInfo.InvariantCulture) + (isProvisional ? "+" : "");
         }
 
         return result;

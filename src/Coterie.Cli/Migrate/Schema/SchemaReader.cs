@@ -69,7 +69,11 @@ internal static class SchemaReader
         string.Equals(row.Text("clustering_order"), "desc", StringComparison.OrdinalIgnoreCase));
 
     private static KeyspaceDefinition Keyspace(SchemaRow row) =>
-        new(row.Text("keyspace_name"), row.Map("replication"), row.Flag("durable_writes")) { IsLeaderBased = row.Text("consistency") == "global" };
+        new(row.Text("keyspace_name"), row.Map("replication"), row.Flag("durable_writes"))
+        {
+            IsLeaderBased = row.Text("consistency") == "global",
+            Provisional = row.Texts("provisional_factors"),
+        };
 
     private static TableDefinition Table(SchemaRow row, IReadOnlyList<ColumnDefinition> columns)
     {

@@ -8,7 +8,8 @@ namespace Coterie.Cluster.Ring.Moves;
 
 /// <summary>
 /// Moves ranges to joining nodes and away from leaving ones, in steps that are each a metadata log entry. See
-/// docs/decisions/0022-moving-ranges.md. While no range moves, it spreads the metadata's voters over the data centres.
+/// docs/decisions/0022-moving-ranges.md. While no range moves, it spreads the metadata's voters over the data centres. It also runs
+/// the <see cref="FactorRaiser"/>.
 /// </summary>
 /// <param name="rack">The rack that this node was started with.</param>
 public sealed class RangeMover(ClusterContext cluster, string rack, RingProposals proposals, RingOptions options) : BackgroundLoop
@@ -22,6 +23,8 @@ public sealed class RangeMover(ClusterContext cluster, string rack, RingProposal
     private (Epoch Ring, long Since) _step;
 
     private readonly Absences _absences = new(cluster.Time, options.AbsenceMax);
+
+    private readonly FactorRaiser _factors = new(cluster, proposals);
 
     /// <summary>The metadata and the set of absent nodes for which no move was possible.</summary>
     private (ClusterMetadata? Metadata, ImmutableSortedSet<NodeId> Absent) _stuck = (null, []);
@@ -37,6 +40,8 @@ public sealed class RangeMover(ClusterContext cluster, string rack, RingProposal
             {
                 await proposals.TryAsync(change, Stopping);
             }
+
+            await _factors.RaiseAsync(Stopping);
         }
     }
 

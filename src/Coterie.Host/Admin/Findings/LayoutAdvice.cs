@@ -15,6 +15,10 @@ internal static class LayoutAdvice
     /// <summary>The most cores that are recommended for one node. One thread commits its writes, so it cannot use many more.</summary>
     private const int CoresOfNodeMax = 6;
 
+    /// <summary>The advice for provisional factors. It names no ALTER KEYSPACE, which would keep them from rising.</summary>
+    private const string AddMachines =
+        "The copies rise to three by themselves, once a data centre has three healthy machines and each of its disks has room for them.";
+
     public static IEnumerable<Finding> Of(ClusterSurvey survey) => OfPlacement(survey).Concat(UnusedCores(survey));
 
     private static IEnumerable<Finding> UnusedCores(ClusterSurvey survey) =>
@@ -48,7 +52,7 @@ internal static class LayoutAdvice
             .OfType<Finding>();
     }
 
-    /// <summary>Finds keyspaces with one copy although there are nodes for more, as after a cluster has grown from one node.</summary>
+    /// <summary>Finds keyspaces with one copy although there are nodes for more.</summary>
     private static Finding? OneCopy(PlacementReport placement, List<IGrouping<string, Member>> datacenters)
     {
         var single = (
@@ -63,7 +67,7 @@ internal static class LayoutAdvice
 
         // The statement names every data centre that has rows, because one that is left out would lose them. It adds others only if these
         // have no second node, and asks for no more copies than there are nodes, which could make quorums impossible.
-        var (example, itsLayout) = single[0];
+        var (example, itsLayout) = single.FirstOrDefault(one => IsChosen(placement, one.Keyspace), single[0]);
         var used = datacenters.FindAll(members => members.Any(member => itsLayout.ShareOf(member.Peer.Id) > 0));
         var factors = (used.Sum(static members => members.Count()) > 1 ? used : datacenters)
             .Select(static members => $"{CqlText.Text(members.Key)}: {Math.Min(3, members.Count())}");
@@ -73,8 +77,9 @@ internal static class LayoutAdvice
             Effect = $"The failure of one node would stop requests for {List(single.Select(static one => one.Keyspace))}, "
                 + "and the loss of its disk would lose rows",
             Cause = "there is only one copy",
-            Next = $"Raise the replication factor of each keyspace, as in `ALTER KEYSPACE {CqlText.Name(example)} "
-                + $"WITH replication = {{'class': 'NetworkTopologyStrategy', {string.Join(", ", factors)}}}`.",
+            Next = !IsChosen(placement, example) ? AddMachines
+                : $"Raise the replication factor of each keyspace, as in `ALTER KEYSPACE {CqlText.Name(example)} "
+                    + $"WITH replication = {{'class': 'NetworkTopologyStrategy', {string.Join(", ", factors)}}}`.",
         };
     }
 
@@ -89,9 +94,12 @@ internal static class LayoutAdvice
             Kind = FindingKinds.TwoCopies,
             Effect = $"The failure of one node would stop QUORUM for {List(keyspaces)}",
             Cause = "there are only two copies, and a quorum needs both",
-            Next = "Keep three copies: add a node if there are only two, and raise the replication factor with `ALTER KEYSPACE`.",
+            Next = !keyspaces.Exists(keyspace => IsChosen(placement, keyspace)) ? AddMachines
+                : "Keep three copies: add a node if there are only two, and raise the replication factor with `ALTER KEYSPACE`.",
         };
     }
+
+    private static bool IsChosen(PlacementReport placement, string keyspace) => placement.Provisional?.Contains(keyspace) != true;
 
     private static Finding? SharedMachines(ClusterSurvey survey, PlacementReport placement)
     {

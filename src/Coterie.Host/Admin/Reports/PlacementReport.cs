@@ -19,6 +19,9 @@ internal sealed record PlacementReport(string ClusterId, long Epoch, QuorumRepor
     /// <summary>The keyspaces whose writes need a quorum at every consistency level.</summary>
     public IReadOnlyList<string> LeaderBased { get; init; } = [];
 
+    /// <summary>The keyspaces with a factor that rises to three by itself. Null from a node of an earlier version.</summary>
+    public IReadOnlyList<string>? Provisional { get; init; }
+
     public static PlacementReport Of(ClusterMetadata metadata, Func<KeyspaceSchema, ReplicaMap> mapOf)
     {
         var layouts =
@@ -36,6 +39,7 @@ internal sealed record PlacementReport(string ClusterId, long Epoch, QuorumRepor
             [.. layouts])
         {
             LeaderBased = [.. from keyspace in metadata.Keyspaces.Values where keyspace.IsLeaderBased select keyspace.Name],
+            Provisional = [.. from keyspace in metadata.Keyspaces.Values where !keyspace.Provisional.IsEmpty select keyspace.Name],
         };
     }
 

@@ -19,6 +19,7 @@ internal static class SchemaRows
         ["keyspace_name"] = SystemValue.Text(k.Name),
         ["consistency"] = SystemValue.Text(k.IsLeaderBased ? "global" : "eventual"),
         ["durable_writes"] = SystemValue.Boolean(k.DurableWrites),
+        ["provisional_factors"] = SystemValue.Set(k.Provisional.Select(static name => name.Length == 0 ? "replication_factor" : name)),
         ["replication"] = SystemValue.Map(Replication(k)),
     });
 

@@ -44,7 +44,9 @@ internal static class SystemTableDefinitions
         (SystemKeyspaces.System, "built_views", "built views", "*keyspace_name text, +view_name text, status_replicated boolean"),
         (SystemKeyspaces.System, "view_builds_in_progress", "views builds current progress",
             "*keyspace_name text, +view_name text, +start_token text, +end_token text, keys_built bigint, last_token text"),
-        (SystemKeyspaces.Schema, "keyspaces", "keyspace definitions", "*keyspace_name text, consistency text, durable_writes boolean, replication frozen<map<text, text>>"),
+        (SystemKeyspaces.Schema, "keyspaces", "keyspace definitions",
+            "*keyspace_name text, consistency text, durable_writes boolean, provisional_factors frozen<set<text>>, "
+            + "replication frozen<map<text, text>>"),
         (SystemKeyspaces.Schema, "tables", "table definitions", "*keyspace_name text, +table_name text, flags frozen<set<text>>, " + TableParameters),
         (SystemKeyspaces.Schema, "columns", "column definitions",
             "*keyspace_name text, +table_name text, +column_name text, clustering_order text, column_name_bytes blob, kind text, position int, type text"),
