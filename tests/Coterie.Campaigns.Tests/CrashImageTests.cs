@@ -16,7 +16,7 @@ public sealed class CrashImageTests
         Assert.Equal(300, summary.GetProperty("images").GetInt32());
         Assert.True(summary.GetProperty("acknowledged_batches").GetInt64() > 100);
         var kinds = summary.GetProperty("kinds").EnumerateArray().ToDictionary(static kind => kind.GetProperty("kind").GetString()!);
-        Assert.Equal(["CutOff", "Flipped", "Killed", "Torn"], kinds.Keys.Order(StringComparer.Ordinal));
+        Assert.Equal(["CutOff", "Flipped", "Killed", "Torn", "TornManifest"], kinds.Keys.Order(StringComparer.Ordinal));
 
         // If no bit flips were detected, nothing would be checking for corruption.
         Assert.True(kinds["Flipped"].GetProperty("refused").GetInt32() > 20, summary.ToString());
@@ -44,6 +44,11 @@ public sealed class CrashImageTests
     [InlineData("the file MANIFEST-000005 may be corrupted", false)]
     public void A_refusal_must_name_the_file_that_was_damaged(string message, bool isAccepted) =>
         Assert.Equal(isAccepted, CrashImage.CheckRefusal(ImageKind.Flipped, "000012.sst", message) is null);
+
+    [Fact]
+    public void Only_a_flipped_bit_may_be_refused() => Assert.Equal(
+        [ImageKind.Flipped],
+        Enum.GetValues<ImageKind>().Where(static kind => CrashImage.CheckRefusal(kind, "000012.log", "000012.log is damaged") is null));
 
     [Fact]
     [Long]

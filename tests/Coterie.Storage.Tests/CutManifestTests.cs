@@ -45,7 +45,7 @@ public sealed class CutManifestTests
             content[bit / 8] ^= (byte)(1 << (bit % 8));
 
             Assert.Empty(ManifestCut.Apply(image.Path));
-            var refusal = Assert.Throws<StorageCorruptException>(() => StoreCheck.Exists(image.Path, out _));
+            var refusal = Assert.Throws<StorageCorruptException>(() => StoreCheck.Exists(image.Path));
             Assert.Contains(Path.GetFileName(manifest), refusal.Message, StringComparison.Ordinal);
         }
     }

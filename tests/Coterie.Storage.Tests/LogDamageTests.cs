@@ -41,7 +41,7 @@ public sealed class LogDamageTests
 
     /// <summary>RocksDB's reader hangs on open if a torn record continues with garbage in the next block.</summary>
     [Fact]
-    public async Task A_log_torn_across_blocks_is_refused_with_the_file_name_without_hanging()
+    public async Task A_log_torn_across_blocks_is_cut_off_without_hanging()
     {
         await using var image = await KilledStore();
         var log = Directory.GetFiles(image.Path, "*.log").Single(f => new FileInfo(f).Length > 0);
@@ -53,11 +53,16 @@ public sealed class LogDamageTests
         noRecord.CopyTo(torn, block);
         await File.WriteAllBytesAsync(log, torn.AsMemory(0, block + 3_000), TestContext.Current.CancellationToken);
 
-        await image.RefusedAsync(log);
+        await using var engine = await image.OpenAsync();
+        Assert.Equal(Rows(torn.AsSpan(0, block - 1_000)), Count(engine));
+
+        // A seal between two batches is shorter than a row.
+        static int Rows(ReadOnlySpan<byte> records) => LogFormat.RecordLength(records) is > 0 and var length
+            ? (length > 100 ? 1 : 0) + Rows(records[length..])
+            : 0;
     }
 
-    /// <summary>RocksDB's reader hangs on a recycled-log record type in an ordinary log. Coterie never writes those types, so they mean damage. One flipped bit
-    /// in a valid record's type is enough.</summary>
+    /// <summary>RocksDB's reader hangs on a recycled-log record type in an ordinary log. Garbage in a torn write can have such a type.</summary>
     [Theory]
     [InlineData(5)]
     [InlineData(6)]
@@ -65,7 +70,7 @@ public sealed class LogDamageTests
     [InlineData(8)]
     [InlineData(11)]
     [InlineData(131)]
-    public async Task A_tail_like_a_recycled_log_record_is_refused_with_the_file_name_without_hanging(byte type)
+    public async Task A_tail_like_a_recycled_log_record_is_cut_off_without_hanging(byte type)
     {
         await using var image = await KilledStore();
         var log = Directory.GetFiles(image.Path, "*.log").Single(f => new FileInfo(f).Length > 0);
@@ -77,7 +82,8 @@ public sealed class LogDamageTests
             await stream.WriteAsync(tail, TestContext.Current.CancellationToken);
         }
 
-        await image.RefusedAsync(log);
+        await using var engine = await image.OpenAsync();
+        Assert.Equal(Writes, Count(engine));
     }
 
     [Fact]

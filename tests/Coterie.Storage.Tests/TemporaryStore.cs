@@ -27,12 +27,17 @@ internal sealed class TemporaryStore : IAsyncDisposable
         return copy;
     }
 
+    /// <summary>Opens the store, and fails if that hangs.</summary>
+    public Task<RocksEngine> OpenAsync() => Task.Factory.StartNew(
+        () => Open(Options, static (_, right, destination) => destination.Write(right)),
+        TestContext.Current.CancellationToken,
+        TaskCreationOptions.LongRunning,
+        TaskScheduler.Default).WaitAsync(TimeSpan.FromSeconds(60), TestContext.Current.CancellationToken);
+
     /// <summary>Asserts that opening does not hang and reports this file as corrupt.</summary>
     public async Task RefusedAsync(string file)
     {
-        var opening = Task.Factory.StartNew(
-            () => Open(Options, static (_, right, destination) => destination.Write(right)), TestContext.Current.CancellationToken, TaskCreationOptions.LongRunning, TaskScheduler.Default);
-        var refusal = await Assert.ThrowsAsync<StorageCorruptException>(() => opening.WaitAsync(TimeSpan.FromSeconds(60), TestContext.Current.CancellationToken));
+        var refusal = await Assert.ThrowsAsync<StorageCorruptException>(OpenAsync);
         Assert.Contains(System.IO.Path.GetFileName(file), refusal.Message, StringComparison.Ordinal);
     }
 

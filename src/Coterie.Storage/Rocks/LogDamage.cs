@@ -1,74 +1,77 @@
 namespace Coterie.Storage.Rocks;
 
-/// <summary>The position at which a log becomes unreadable, and whether the unreadable bytes had been synced.</summary>
+/// <summary>The position at which a log or a manifest becomes unreadable, and what follows there.</summary>
 /// <remarks>
 /// RocksDB treats a record whose length points past the end of the file as a torn write, and drops it and everything after it. A flipped
 /// bit in a length in the last 32 KiB looks the same, and would silently lose acknowledged writes (measured: 123 of 1,000). The single
-/// writer starts a batch only after the previous one is synced, so an intact record start after the damage proves that the damaged bytes
-/// had been synced.
+/// writer starts a batch only after the previous one is synced, so a later batch proves that the damaged bytes had been synced. Later
+/// fragments of the damaged batch prove nothing: a disk stores the sectors of one write in any order.
 /// </remarks>
-/// <param name="Offset">The first byte that is not part of an intact record.</param>
-/// <param name="WasSynced">True if an intact record follows. If not, it is the tail, which may be unacknowledged.</param>
-internal readonly record struct LogDamage(long Offset, bool WasSynced)
+/// <param name="Offset">The first byte that is not part of an intact fragment.</param>
+/// <param name="WholeBytes">The end of the last record before it that has all its fragments.</param>
+/// <param name="IsShort">Whether the file just ends inside a fragment, as after a killed process.</param>
+/// <param name="LaterRecords">How many records begin after the damage.</param>
+internal readonly record struct LogDamage(long Offset, long WholeBytes, bool IsShort, int LaterRecords)
 {
-    /// <summary>Reads a log from its beginning. Null if every byte belongs to an intact record.</summary>
-    internal static LogDamage? Find(Stream log)
+    /// <summary>Reads a file from its beginning. Null if every byte belongs to an intact fragment.</summary>
+    /// <param name="hasBatches">Whether it is a write-ahead log, whose records begin with sequence numbers.</param>
+    internal static LogDamage? Find(string file, bool hasBatches)
     {
-        var buffer = new byte[LogFormat.BlockBytes];
-        long? damage = null;
-        for (long start = 0; ; start += LogFormat.BlockBytes)
+        using var stream = new FileStream(file, FileMode.Open, FileAccess.Read, FileShare.ReadWrite, bufferSize: 0);
+        var (scan, buffer) = (new Scan(hasBatches), new byte[LogFormat.BlockBytes]);
+        for (long start = 0; stream.ReadAtLeast(buffer, buffer.Length, throwOnEndOfStream: false) is > 0 and var read; start += read)
         {
-            var block = buffer.AsSpan(0, log.ReadAtLeast(buffer, buffer.Length, throwOnEndOfStream: false));
-            var from = 0;
-            if (damage is null && FirstDamage(block) is { } offset)
-            {
-                damage = start + offset;
-                from = offset + 1;
-            }
-
-            if (damage is not null && HasStart(block[from..]))
-            {
-                return new LogDamage(damage.Value, WasSynced: true);
-            }
-
-            if (block.Length < LogFormat.BlockBytes)
-            {
-                return damage is null ? null : new LogDamage(damage.Value, WasSynced: false);
-            }
+            scan.Read(buffer.AsSpan(0, read), start);
         }
+
+        return scan.Damage;
     }
 
-    private static int? FirstDamage(ReadOnlySpan<byte> block)
+    private sealed class Scan(bool hasBatches)
     {
-        var position = 0;
+        private long _wholeBytes;
+        private (ulong Sequence, long Offset)? _lastBatch;
 
-        // At the end of a full block, a remainder shorter than a header is padding.
-        while (position < block.Length && (block.Length < LogFormat.BlockBytes || position <= LogFormat.BlockBytes - LogFormat.HeaderBytes))
+        public LogDamage? Damage { get; private set; }
+
+        public void Read(ReadOnlySpan<byte> block, long start)
         {
-            var length = LogFormat.RecordLength(block[position..]);
-            if (length == 0)
+            // At the end of a full block, a remainder shorter than a header is padding.
+            var end = block.Length < LogFormat.BlockBytes ? block.Length : block.Length - LogFormat.HeaderBytes + 1;
+            for (var position = 0; position < end;)
             {
-                return position;
-            }
+                var rest = block[position..];
+                var length = Damage is null || LogFormat.HasFragmentType(rest) ? LogFormat.RecordLength(rest) : 0;
+                if (length > 0)
+                {
+                    Intact(rest[..length], start + position);
+                }
+                else
+                {
+                    Damage ??= new LogDamage(start + position, _wholeBytes, LogFormat.IsShort(rest, position), LaterRecords: 0);
+                }
 
-            position += length;
+                position += Math.Max(1, length);
+            }
         }
 
-        return null;
-    }
-
-    private static bool HasStart(ReadOnlySpan<byte> rest)
-    {
-        while (rest.Length >= LogFormat.HeaderBytes)
+        private void Intact(ReadOnlySpan<byte> fragment, long offset)
         {
-            if (LogFormat.IsStart(rest))
+            var isStart = LogFormat.BeginsRecord(fragment);
+            var sequence = hasBatches && isStart ? LogFormat.SequenceOf(fragment) : null;
+            if (Damage is not { } damage)
             {
-                return true;
+                _lastBatch = sequence is { } number ? (number, offset) : _lastBatch;
+                _wholeBytes = LogFormat.EndsRecord(fragment) ? offset + fragment.Length : _wholeBytes;
             }
-
-            rest = rest[1..];
+            else if (isStart && MayFollow(sequence, offset))
+            {
+                Damage = damage with { LaterRecords = damage.LaterRecords + 1 };
+            }
         }
 
-        return false;
+        // A value in the torn batch may itself contain records. A real batch continues the numbers, each of which takes a byte or more.
+        private bool MayFollow(ulong? sequence, long offset) => sequence is not { } number || _lastBatch is not { } last
+            || (number >= last.Sequence && number - last.Sequence <= (ulong)(offset - last.Offset));
     }
 }

@@ -18,6 +18,8 @@ internal static class LogFormat
 
     private const byte Full = 1;
     private const byte First = 2;
+    private const byte Middle = 3;
+    private const byte Last = 4;
 
     /// <summary>The length of the intact record at the front, including its header; 0 if it is damaged or the log ends here.</summary>
     /// <param name="rest">The bytes from the record to the end of its block, or of the file.</param>
@@ -35,14 +37,21 @@ internal static class LogFormat
     /// <summary>The payload length in the header of the record at the front, unverified; 0 if the header is incomplete.</summary>
     internal static int PayloadLength(ReadOnlySpan<byte> rest) => rest.Length < HeaderBytes ? 0 : BinaryPrimitives.ReadUInt16LittleEndian(rest[4..]);
 
-    /// <summary>Whether an intact record that begins a new batch is at the front.</summary>
-    internal static bool IsStart(ReadOnlySpan<byte> rest) => rest.Length >= HeaderBytes && rest[6] is Full or First && RecordLength(rest) != 0;
+    /// <summary>Whether the header at the front, unverified, is that of a whole record or of a fragment.</summary>
+    internal static bool HasFragmentType(ReadOnlySpan<byte> rest) => rest.Length >= HeaderBytes && rest[6] is >= Full and <= Last;
 
-    /// <summary>
-    /// Whether the header at the front, unverified, has a record type of a recycled log. This store never recycles logs
-    /// (<c>recycle_log_file_num</c> 0), so that means damage.
-    /// </summary>
-    internal static bool IsOfRecycledLog(ReadOnlySpan<byte> rest) => rest.Length >= HeaderBytes && rest[6] is (>= 5 and <= 8) or 11 or 131;
+    /// <summary>Whether the file ends inside the fragment at the front, whose header is plausible as far as it goes.</summary>
+    /// <param name="position">The fragment's offset in its block.</param>
+    internal static bool IsShort(ReadOnlySpan<byte> rest, int position) => rest.Length < HeaderBytes
+        || (HasFragmentType(rest) && HeaderBytes + PayloadLength(rest) is var end && end > rest.Length && position + end <= BlockBytes);
+
+    internal static bool BeginsRecord(ReadOnlySpan<byte> fragment) => fragment[6] is Full or First;
+
+    internal static bool EndsRecord(ReadOnlySpan<byte> fragment) => fragment[6] is not (First or Middle);
+
+    /// <summary>The sequence number of the batch that begins with this fragment; null if the fragment is too short to hold it.</summary>
+    internal static ulong? SequenceOf(ReadOnlySpan<byte> fragment) =>
+        BinaryPrimitives.TryReadUInt64LittleEndian(fragment[HeaderBytes..], out var sequence) ? sequence : null;
 
     private static uint Checksum(ReadOnlySpan<byte> bytes)
     {

@@ -4,8 +4,9 @@ using Coterie.Storage.Files;
 namespace Coterie.Storage.Rocks;
 
 /// <summary>
-/// Removes a torn final record from the manifest, RocksDB's list of the store's files. The record has had no effect yet, but RocksDB would
-/// treat it as damage or skip it silently, which <see cref="StoreCheck"/> does not allow.
+/// Removes a torn final write from the manifest, RocksDB's list of the store's files. The write has had no effect yet, but RocksDB would
+/// treat it as damage or skip it silently, which <see cref="StoreCheck"/> does not allow. If it was a flush or a compaction that did take
+/// effect, RocksDB misses the files that it replaced, and refuses the store.
 /// </summary>
 internal static class ManifestCut
 {
@@ -30,31 +31,19 @@ internal static class ManifestCut
         }
 
         var manifest = Path.Combine(path, name);
-        if (!File.Exists(manifest) || DamageOf(manifest, out var isCut) is not { } offset || !isCut)
+        if (!File.Exists(manifest) || LogDamage.Find(manifest, hasBatches: false) is not { } damage || !TornRecord.IsTorn(manifest, damage))
         {
             return "";
         }
 
-        DurableFile.Truncate(manifest, offset);
-        return string.Create(CultureInfo.InvariantCulture, $"{manifest} is cut off at byte {offset}");
+        CutBytes.Cut(manifest, damage);
+        return string.Create(CultureInfo.InvariantCulture, $"{manifest} is not readable from byte {damage.Offset} and is cut off there. ");
     }
 
-    /// <summary>Whether the manifest is intact except for a torn final record. On any other damage, RocksDB's reader may hang.</summary>
-    internal static bool IsSound(string path)
-    {
-        var manifest = Path.Combine(path, NameIn(path));
-        return File.Exists(manifest) && (DamageOf(manifest, out var isCut) is null || isCut);
-    }
+    /// <summary>Whether the manifest is intact, or only short. On any other damage, RocksDB's reader may hang.</summary>
+    internal static bool IsSound(string path) => Path.Combine(path, NameIn(path)) is var manifest && File.Exists(manifest)
+        && LogDamage.Find(manifest, hasBatches: false) is null or { IsShort: true, LaterRecords: 0 };
 
     /// <returns>The manifest's file name from CURRENT; empty if there is none.</returns>
     private static string NameIn(string path) => Path.Combine(path, StoreCheck.Current) is var current && File.Exists(current) ? File.ReadAllText(current).TrimEnd('\n') : "";
-
-    /// <returns>The first byte that is not part of an intact record; null if there is none.</returns>
-    private static long? DamageOf(string manifest, out bool isCut)
-    {
-        using var stream = new FileStream(manifest, FileMode.Open, FileAccess.Read, FileShare.Read, LogFormat.BlockBytes);
-        var damage = LogDamage.Find(stream);
-        isCut = damage is { WasSynced: false, Offset: > 0 } tail && TornRecord.IsAtEnd(stream, tail.Offset);
-        return damage?.Offset;
-    }
 }

@@ -103,15 +103,18 @@ public sealed partial class RocksEngine : IStorageEngine
         + IntProperty(_db, Family(StorageArea.Data), "rocksdb.estimate-table-readers-mem\0"u8);
 
     /// <summary>Opens or creates the database in <see cref="RocksOptions.Path"/>. Blocks while the log is replayed.</summary>
-    /// <exception cref="StorageCorruptException">The store is damaged; the message names the file. Nothing was changed.</exception>
+    /// <exception cref="StorageCorruptException">The store is damaged; the message names the file. At most a torn end was cut.</exception>
     /// <exception cref="StorageFailedException">The store is locked by another process, or is unreadable.</exception>
-    /// <exception cref="StorageTooNewException">This program cannot read the store's format level. Nothing was changed.</exception>
+    /// <exception cref="StorageTooNewException">This program cannot read the store's format level.</exception>
     public static unsafe RocksEngine Open(RocksOptions options, RowMergeFunction merge, ILogger<RocksEngine> logger)
     {
         RocksLibrary.EnsureLoaded();
         Directory.CreateDirectory(options.Path);
 
-        // Checks the format level first: files that a newer program wrote must not be validated, truncated or deleted.
+        // The format level is in the manifest, so a torn write is cut from that first. No version has a use for one.
+        var unreadable = ManifestCut.Apply(options.Path);
+
+        // Nothing else that a newer program wrote may be validated, truncated or deleted.
         var marks = FormatMark.Of(options.Path);
         if (LevelOf(marks) > options.NewestFormat)
         {
@@ -120,24 +123,15 @@ public sealed partial class RocksEngine : IStorageEngine
 
         RocksScrub.Clear(options.Path);
         RocksSnapshots.ClearHidden(options.Path);
-        if (options.MayHaveLostTail && LogCut.Apply(options.Path) is { Length: > 0 } cut)
-        {
-            LogCutOff(logger, cut);
-        }
-
-        if (ManifestCut.Apply(options.Path) is { Length: > 0 } unfinished)
-        {
-            LogUnfinished(logger, unfinished);
-        }
-
-        var exists = StoreCheck.Exists(options.Path, out var tail);
+        var exists = StoreCheck.Exists(options.Path);
+        unreadable += LogCut.Apply(options.Path, mayHaveGaps: options.MayHaveLostTail);
         var settings = new RocksSettings(options, merge, logger, create: !exists);
         try
         {
-            var db = OpenDatabase(options.Path, settings, marks, tail, out var families);
-            if (tail.Length > 0)
+            var db = OpenDatabase(options.Path, settings, marks, unreadable, out var families);
+            if (unreadable.Length > 0)
             {
-                LogTail(logger, tail);
+                LogTorn(logger, unreadable);
             }
 
             return new RocksEngine(options, settings, merge, db, families, marks, logger);
@@ -396,14 +390,8 @@ public sealed partial class RocksEngine : IStorageEngine
         return TakeError(error);
     }
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "The last record of a log was cut off, as by a crash in the middle of a write that was not acknowledged: {Tail}")]
-    private static partial void LogTail(ILogger logger, string tail);
-
-    [LoggerMessage(Level = LogLevel.Warning, Message = "The last change to the list of the store's files was cut short by a crash before it had an effect: {Cut}")]
-    private static partial void LogUnfinished(ILogger logger, string cut);
-
-    [LoggerMessage(Level = LogLevel.Warning, Message = "The machine went down while writes were not synced, and the log has a gap: {Cut}")]
-    private static partial void LogCutOff(ILogger logger, string cut);
+    [LoggerMessage(Level = LogLevel.Warning, Message = "A crash or a power cut has interrupted a write before it was synced: {Cut}")]
+    private static partial void LogTorn(ILogger logger, string cut);
 
     [LoggerMessage(
         Level = LogLevel.Information,

@@ -27,7 +27,7 @@ internal static class RocksErrors
 
     /// <param name="status">RocksDB's error, which does not name the file if a log is damaged.</param>
     /// <param name="path">The store's directory.</param>
-    /// <param name="tail">The damage that <see cref="StoreCheck"/> found at the ends of the logs.</param>
+    /// <param name="tail">What was unreadable at the ends of the logs and the manifest.</param>
     internal static Exception OfOpen(string status, string path, string tail) => IsDamage(status)
         ? new StorageCorruptException(
             $"The store in {path} is damaged and stays closed: {TableFileSearch.WithFile(status, path)}. {tail}")

@@ -11,7 +11,7 @@ public sealed record RocksOptions
 
     /// <summary>
     /// True if the machine went down with unsynced commits, so that the log may be torn or have gaps. Everything after the first gap is
-    /// then dropped. If false, damage anywhere but at the very end prevents opening.
+    /// then dropped. If false, damage before the last commit prevents opening.
     /// </summary>
     public bool MayHaveLostTail { get; init; }
 

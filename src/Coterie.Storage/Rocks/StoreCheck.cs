@@ -1,10 +1,8 @@
-using System.Text;
-
 namespace Coterie.Storage.Rocks;
 
 /// <summary>
-/// Checks a closed store before RocksDB opens it, to find damage that RocksDB would silently skip, and to name the file and offset. Changes
-/// nothing.
+/// Checks a closed store's list of files before RocksDB opens it, to find damage that RocksDB would silently skip, and to name the file and
+/// offset. Changes nothing. <see cref="LogCut"/> checks the logs.
 /// </summary>
 internal static class StoreCheck
 {
@@ -13,14 +11,10 @@ internal static class StoreCheck
 
     private const string Manifest = "MANIFEST-";
 
-    /// <summary>
-    /// Returns true if the directory has a store, false if one may be created. <paramref name="tail"/> describes unreadable log tails, or
-    /// is empty. Such a tail is a torn write or a damaged last record; the two are indistinguishable.
-    /// </summary>
-    /// <exception cref="StorageCorruptException">Synced data is damaged, or files are missing.</exception>
-    internal static bool Exists(string path, out string tail)
+    /// <summary>Returns true if the directory has a store, false if one may be created.</summary>
+    /// <exception cref="StorageCorruptException">The manifest is damaged, or files are missing.</exception>
+    internal static bool Exists(string path)
     {
-        tail = "";
         var current = Path.Combine(path, Current);
         if (!File.Exists(current))
         {
@@ -30,15 +24,11 @@ internal static class StoreCheck
                 : false;
         }
 
-        var tails = new StringBuilder();
-        CheckLog(ManifestNamedBy(current), tails);
-        foreach (var log in Directory.GetFiles(path, "*.log").Order(StringComparer.Ordinal))
-        {
-            CheckLog(log, tails);
-        }
-
-        tail = tails.ToString();
-        return true;
+        // RocksDB skips an unreadable manifest tail, which would lose column families and the logged writes to them.
+        var manifest = ManifestNamedBy(current);
+        return LogDamage.Find(manifest, hasBatches: false) is { } damage
+            ? throw new StorageCorruptException($"{manifest} is not readable from byte {damage.Offset}. The store stays closed.")
+            : true;
     }
 
     /// <summary>Any table file or non-empty log, as evidence that the store has data; null if there is none.</summary>
@@ -54,49 +44,5 @@ internal static class StoreCheck
         return name.StartsWith(Manifest, StringComparison.Ordinal) && name.EndsWith('\n') && File.Exists(manifest)
             ? manifest
             : throw new StorageCorruptException($"{current} is damaged: it does not name a manifest that exists.");
-    }
-
-    private static void CheckLog(string file, StringBuilder tails)
-    {
-        using var stream = new FileStream(file, FileMode.Open, FileAccess.Read, FileShare.ReadWrite, LogFormat.BlockBytes);
-        if (LogDamage.Find(stream) is not { } damage)
-        {
-            return;
-        }
-
-        // RocksDB skips an unreadable manifest tail, which would lose column families and the logged writes to them.
-        if (Path.GetFileName(file).StartsWith(Manifest, StringComparison.Ordinal))
-        {
-            throw new StorageCorruptException($"{file} is not readable from byte {damage.Offset}. The store stays closed.");
-        }
-
-        if (damage.WasSynced)
-        {
-            throw new StorageCorruptException(
-                $"{file} is damaged at byte {damage.Offset}: intact records follow, so synced data is lost there. The store stays closed.");
-        }
-
-        // A torn write lies in the log's last block. If more blocks follow, RocksDB's reader may hang on open.
-        if (damage.Offset / LogFormat.BlockBytes < (stream.Length - 1) / LogFormat.BlockBytes)
-        {
-            throw new StorageCorruptException(
-                $"{file} is not readable from byte {damage.Offset} to its end at {stream.Length}, which is more than a write that was cut short leaves. The store stays closed.");
-        }
-
-        // RocksDB's reader also cannot get past a recycled-log record in an ordinary log. One flipped bit in a record's type can create such a record.
-        if (LogFormat.IsOfRecycledLog(HeaderAt(stream, damage.Offset)))
-        {
-            throw new StorageCorruptException(
-                $"{file} is not readable from byte {damage.Offset}: the record there is marked as part of a recycled log, but this store does not recycle logs. The store stays closed.");
-        }
-
-        tails.Append(System.Globalization.CultureInfo.InvariantCulture, $"{file} is not readable from byte {damage.Offset} to its end. ");
-    }
-
-    private static ReadOnlySpan<byte> HeaderAt(FileStream log, long offset)
-    {
-        var header = new byte[LogFormat.HeaderBytes];
-        log.Position = offset;
-        return header.AsSpan(0, log.ReadAtLeast(header, header.Length, throwOnEndOfStream: false));
     }
 }

@@ -7,7 +7,7 @@ namespace Coterie.Campaigns.CrashImages;
 
 /// <summary>
 /// Kills real writer processes, makes many crash images of each store, and checks them. Either every acknowledged batch is present and no
-/// batch is partial, or the store is rejected and the damaged file is named. Data is never lost silently.
+/// batch is partial, or a bit was flipped, the store is rejected and the damaged file is named. Data is never lost silently.
 /// </summary>
 /// <param name="options">The number of images and the first seed.</param>
 /// <param name="output">Receives the summary.</param>
@@ -125,8 +125,7 @@ internal sealed class CrashCampaign(CampaignOptions options, TextWriter output, 
 
     private static ImageKind KindOf(KilledStore original, int image, Random random) => image <= 1 ? ImageKind.Killed
         : original.IsSealed ? ImageKind.Flipped
-        : random.Next(3) == 0 ? ImageKind.Torn
-        : ImageKind.CutOff;
+        : random.Next(6) switch { 0 => ImageKind.TornManifest, 1 or 2 => ImageKind.CutOff, _ => ImageKind.Torn };
 
     private void Report()
     {
@@ -146,7 +145,7 @@ internal sealed class CrashCampaign(CampaignOptions options, TextWriter output, 
             string.Create(
                 CultureInfo.InvariantCulture,
                 $"images      {summary.Images} of {summary.Killed} killed processes, {summary.AcknowledgedBatches} acknowledged batches, in {summary.RealSeconds} s"),
-            .. summary.Kinds.Select(static kind => string.Create(CultureInfo.InvariantCulture, $"{kind.Kind,-11} {kind.Images}, of which {kind.Refused} were refused by name")),
+            .. summary.Kinds.Select(static kind => string.Create(CultureInfo.InvariantCulture, $"{kind.Kind,-12} {kind.Images}, of which {kind.Refused} were refused by name")),
             $"failures    {summary.Failures.Count}",
             .. summary.Failures,
         ]);

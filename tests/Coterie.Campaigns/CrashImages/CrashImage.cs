@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using System.Diagnostics;
 using System.Runtime.InteropServices;
 using Coterie.Model.Rows;
@@ -16,8 +17,11 @@ internal enum ImageKind : byte
     /// <summary>The log is truncated after the synced end of an acknowledged batch, as if power failed just then.</summary>
     CutOff,
 
-    /// <summary>Like CutOff, but zeros or random bytes take the place of the lost data.</summary>
+    /// <summary>The log ends with the batch that was being synced. Zeros or random bytes take the place of some or all of it.</summary>
     Torn,
+
+    /// <summary>The manifest has grown, but the new data has not reached the disk.</summary>
+    TornManifest,
 
     /// <summary>One bit of one file is flipped.</summary>
     Flipped,
@@ -33,12 +37,17 @@ internal sealed record ImageResult(ImageKind Kind, string Change, string? Refusa
 /// <param name="scrub">Rereads a whole open store and throws if it is damaged.</param>
 internal sealed partial class CrashImage(KilledStore original, string directory, Action<RocksEngine> scrub)
 {
+    private const int SectorBytes = 512;
+
+    /// <summary>The most that a file grows by a write of which nothing arrives. That is several blocks of a log.</summary>
+    private const int UnwrittenBytesMax = 100_000;
+
     private readonly string _store = CrashWriter.Options(directory).Path;
 
     /// <summary>Checks that only a damaged store is refused, and that the message names the file that was changed.</summary>
     /// <returns>A description of the violation, or null if there is none.</returns>
     public static string? CheckRefusal(ImageKind kind, string file, string message) =>
-        kind is ImageKind.Killed or ImageKind.CutOff ? $"refused, though nothing is damaged: {message}"
+        kind is not ImageKind.Flipped ? $"refused, though nothing is damaged: {message}"
         : message.Contains(file, StringComparison.Ordinal) ? null
         : $"the refusal does not name {file}: {message}";
 
@@ -50,6 +59,7 @@ internal sealed partial class CrashImage(KilledStore original, string directory,
             ImageKind.Killed => ("nothing", "", original.Acknowledged[^1].Number),
             ImageKind.CutOff => Cut(random, tear: false),
             ImageKind.Torn => Cut(random, tear: true),
+            ImageKind.TornManifest => TearManifest(random),
             ImageKind.Flipped => Flip(random),
             _ => throw new UnreachableException(),
         };
@@ -113,22 +123,89 @@ internal sealed partial class CrashImage(KilledStore original, string directory,
         var acknowledged = last?.Number ?? original.Acknowledged[^1].Number;
         using var log = File.Open(newest, FileMode.Open);
         var synced = Math.Min(last?.LogBytes ?? 0, log.Length);
-        var (end, lost) = (random.NextInt64(synced, log.Length + 1), log.Length);
-        log.SetLength(end);
-        if (tear)
+        if (!tear)
         {
-            // Write zeros (pages that were allocated but not written) or random bytes (old disk contents).
-            var other = new byte[Math.Min(lost - end, random.Next(1, 8 * 1024))];
-            if (random.Next(2) == 0)
-            {
-                random.NextBytes(other);
-            }
-
-            log.Position = end;
-            log.Write(other);
+            var (end, lost) = (random.NextInt64(synced, log.Length + 1), log.Length);
+            log.SetLength(end);
+            return ($"{name} ends at byte {end} of {lost}", name, acknowledged);
         }
 
-        return ($"{name} ends at byte {end} of {lost}{(tear ? ", then something else" : "")}", name, acknowledged);
+        // A commit begins only when the one before it is synced, so only one record can be torn.
+        log.SetLength(EndOfRecord(log, synced));
+        if (log.Length == synced || random.Next(4) == 0)
+        {
+            log.SetLength(synced);
+            return ($"{name} has other bytes from {synced} to {Grow(log, random)}", name, acknowledged);
+        }
+
+        return ($"{name} is synced to byte {synced} of {log.Length}, and lacks {LoseSectors(log, synced, random)}", name, acknowledged);
+    }
+
+    private (string Change, string File, int Acknowledged) TearManifest(Random random)
+    {
+        var name = File.ReadAllText(Path.Combine(_store, "CURRENT")).TrimEnd('\n');
+        using var manifest = File.Open(Path.Combine(_store, name), FileMode.Open);
+        var synced = manifest.Length;
+
+        // The rest of the last sector has been written before, as zeros.
+        manifest.SetLength((synced + SectorBytes - 1) / SectorBytes * SectorBytes);
+        return ($"{name} has other bytes from {synced} to {Grow(manifest, random)}", name, original.Acknowledged[^1].Number);
+    }
+
+    /// <summary>The end of the log's record that begins at the offset, with all its fragments.</summary>
+    private static long EndOfRecord(FileStream log, long offset)
+    {
+        const int BlockBytes = 32 * 1024;
+        const byte First = 2, Middle = 3;
+        var header = new byte[7];
+        do
+        {
+            offset += BlockBytes - (offset % BlockBytes) is var left && left < header.Length ? left : 0;
+            log.Position = offset;
+            if (log.ReadAtLeast(header, header.Length, throwOnEndOfStream: false) < header.Length)
+            {
+                return log.Length;
+            }
+
+            offset += header.Length + BinaryPrimitives.ReadUInt16LittleEndian(header.AsSpan(4));
+        }
+        while (header[6] is First or Middle);
+        return Math.Min(offset, log.Length);
+    }
+
+    /// <returns>The file's new length.</returns>
+    private static long Grow(FileStream file, Random random)
+    {
+        Unwrite(file, file.Length, file.Length + random.Next(1, UnwrittenBytesMax), random);
+        return file.Length;
+    }
+
+    /// <returns>The ranges of bytes that are lost.</returns>
+    private static string LoseSectors(FileStream log, long synced, Random random)
+    {
+        var holes = new List<string>();
+        for (var left = random.Next(1, 4); left > 0; left--)
+        {
+            var sector = random.NextInt64(synced, log.Length) / SectorBytes * SectorBytes;
+            var (from, to) = (Math.Max(synced, sector), Math.Min(log.Length, sector + (SectorBytes << random.Next(8))));
+            Unwrite(log, from, to, random);
+            holes.Add($"{from} to {to}");
+        }
+
+        return string.Join(", ", holes);
+    }
+
+    /// <summary>Writes zeros (pages that were allocated but not written) or random bytes (old disk contents).</summary>
+    private static void Unwrite(FileStream file, long from, long to, Random random)
+    {
+        var other = new byte[to - from];
+        if (random.Next(2) == 0)
+        {
+            random.NextBytes(other);
+        }
+
+        file.Position = from;
+        file.Write(other);
     }
 
     private (string Change, string File, int Acknowledged) Flip(Random random)

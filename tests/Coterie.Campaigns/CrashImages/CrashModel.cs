@@ -16,6 +16,8 @@ internal sealed class CrashModel(int seed, int pageBefore = int.MaxValue)
 {
     private const int RowsMax = 4;
     private const int ValueBytesMax = 1_200;
+    private const int LargeEvery = 8;
+    private const int LargeBytesMax = 100_000;
     private const int MergedKeys = 16;
     private const int HintsKept = 20;
     private const int LeavesKept = 20;
@@ -124,7 +126,9 @@ internal sealed class CrashModel(int seed, int pageBefore = int.MaxValue)
     private byte[] Value(int number, int row)
     {
         var draws = Draws(number, row);
-        var value = new byte[draws.Next(8, ValueBytesMax)];
+
+        // Some batches span several blocks of the log.
+        var value = new byte[draws.Next(8, row == 0 && number % LargeEvery == 0 ? LargeBytesMax : ValueBytesMax)];
         draws.NextBytes(value);
         return value;
     }
