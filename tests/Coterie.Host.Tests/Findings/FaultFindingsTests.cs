@@ -36,6 +36,8 @@ public sealed partial class FaultFindingsTests
         ["floors"] = (static r => r with { FloorsAhead = 3 }, "^Writes to 3 tables are refused by node1: a wrong clock"),
         ["full"] = (static r => r with { Disk = "full" }, "^Writes that need node1 fail.*has a disk that is full$"),
         ["nearly full"] = (static r => r with { Disk = "nearly full" }, "soon be refused: node1 has a disk that is nearly full$"),
+        ["torn log"] = (static r => r with { CutFromLogs = ["/d/cut-1"] }, "^If there was no power cut.*may have lost.* /d/cut-1$"),
+        ["whole log"] = (static r => r with { CutFromLogs = [] }, null),
         ["incomplete"] = (static r => r with { Incomplete = 4 }, "node1 has not recovered all the data it lost"),
         ["lost votes"] = (static r => r with { RecoversVotes = true }, "^Conditional writes .*its Paxos state remains"),
         ["starting"] = (static r => r with { Serving = false }, "^Clients cannot connect to node1: it is starting"),

@@ -87,6 +87,9 @@ internal sealed partial class CoterieProcess : IAsyncDisposable
 
     public void Signal(PosixSignalNumber signal) => Signals.Send(Id, signal);
 
+    /// <summary>Sends SIGKILL, unless the process has exited by itself.</summary>
+    public void Kill() => _process.Kill();
+
     public async ValueTask DisposeAsync()
     {
         if (!_process.HasExited)

@@ -46,6 +46,7 @@ internal static class FindingKinds
     public const string WrongClock = "wrong-clock";
     public const string FloorsAhead = "floors-ahead";
     public const string DiskFull = "disk-full";
+    public const string TornLog = "torn-log";
     public const string NodeIncomplete = "node-incomplete";
     public const string OldDisk = "old-disk";
     public const string ConfiguredAlone = "node-configured-alone";

@@ -111,6 +111,18 @@ internal static class NodeFindings
             };
         }
 
+        if (report.CutFromLogs is [_, ..] kept)
+        {
+            yield return new Finding
+            {
+                Kind = FindingKinds.TornLog,
+                Effect = $"If there was no power cut or system crash, {member.Name} may have lost its last writes",
+                Cause = $"it has cut an unreadable end off its log, and kept it in {string.Join(", ", kept)}",
+                Next = "After a power cut, nothing is needed. Otherwise check its disk with `dmesg` and `smartctl`. Writes that other "
+                    + "replicas have come back by themselves. This ends after a day, or when you delete what was kept.",
+            };
+        }
+
         if (member.IsRecovering)
         {
             var remains =

@@ -40,6 +40,9 @@ public sealed record StatusReport(
     /// <summary>The paths of earlier stores in the node's data directory. Null from versions up to 0.12.0.</summary>
     public IReadOnlyList<string>? StoresSetAside { get; init; }
 
+    /// <summary>The files with the bytes that the node has cut from torn logs in the last day. Null from versions up to 0.13.0.</summary>
+    public IReadOnlyList<string>? CutFromLogs { get; init; }
+
     /// <summary>The reporting node's faults: "wrong clock", "slow disk", "bad network", "too little CPU time".</summary>
     /// <remarks>Null from versions before 0.11.0.</remarks>
     public IReadOnlyList<string>? Sickness { get; init; }

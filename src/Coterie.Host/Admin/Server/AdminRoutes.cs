@@ -17,6 +17,7 @@ using Coterie.Model.Metadata;
 using Coterie.Node;
 using Coterie.Server;
 using Coterie.Storage;
+using Coterie.Storage.Rocks;
 using Microsoft.AspNetCore.Http;
 
 namespace Coterie.Host.Admin;
@@ -26,6 +27,9 @@ internal static class AdminRoutes
 {
     private static readonly TimeSpan ProgressTimeout = TimeSpan.FromSeconds(1);
 
+    /// <summary>How long status mentions a torn log. A power cut must not leave a warning that only a command ends.</summary>
+    private static readonly TimeSpan CutsShown = TimeSpan.FromDays(1);
+
     /// <summary>Less than <see cref="AdminClient.UsualPatience"/>, so that callers learn what could not be read.</summary>
     private static readonly TimeSpan ProcessorsTimeout = TimeSpan.FromSeconds(4);
 
@@ -34,6 +38,7 @@ internal static class AdminRoutes
         NodeHistory history, TimeProvider time)
     {
         var started = time.GetTimestamp();
+        var store = Path.Combine(options.DataDirectory, NodeFiles.Store);
         var routes = new SortedDictionary<string, AdminRoute>(StringComparer.Ordinal)
         {
             ["/healthz"] = (_, _) => new(Healthy(node)),
@@ -56,6 +61,7 @@ internal static class AdminRoutes
                         Cores = options.IsLab ? null : options.Cores,
                         Disk = DiskState.Of(engine),
                         StoresSetAside = NodeFiles.StoresSetAside(options.DataDirectory),
+                        CutFromLogs = CutBytes.KeptSince(store, time.GetUtcNow() - CutsShown),
                         DiskBytes = engine.DiskBytes,
                         FreeBytes = engine.FreeBytes,
                         GrowthBytesPerSecond = history.DiskGrowth(),
