@@ -34,6 +34,18 @@ public sealed class MemoryDisk
     /// <summary>Decides if a cachedOnly read returns <see cref="GetResult.NotCached"/>, to exercise the cold path.</summary>
     public Func<bool>? IsCold { get; set; }
 
+    /// <summary>Whether a batch is written but not synced, so that a power cut now can tear it.</summary>
+    public bool HasUnsynced
+    {
+        get
+        {
+            using (_lock.Enter())
+            {
+                return _unsynced.Count > 0;
+            }
+        }
+    }
+
     /// <summary>The durable format level of the disk's contents.</summary>
     internal FormatLevel Format { get; private set; }
 

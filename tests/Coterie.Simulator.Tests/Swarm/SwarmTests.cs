@@ -38,7 +38,7 @@ public sealed class SwarmTests
             .. MetadataUse.All.Except(Excused.Keys),
             .. Enum.GetValues<FaultKind>().Select(static kind => $"injected: {kind}"),
             "old store set aside", "stored data has filled a disk", "a backup was restored", "dropped table restored", "fault: downgraded",
-            Compactions.Situation,
+            "several stores torn at once", Compactions.Situation,
         ]);
 
     [Fact]

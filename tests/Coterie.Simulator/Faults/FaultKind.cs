@@ -5,6 +5,7 @@ public enum FaultKind : byte
 {
     Kill,
     Vanish,
+    Tear,
     KillAll,
     Pause,
     Cut,

@@ -8,6 +8,9 @@ public sealed record FaultOptions
     /// <summary>The weight of a power loss, which is like a kill except that peers see no connection reset.</summary>
     public int Vanish { get; init; } = 2;
 
+    /// <summary>The weight of cutting the power of several machines, or of all, while most of them are syncing a batch.</summary>
+    public int Tear { get; init; }
+
     /// <summary>The weight of killing all nodes at the same moment.</summary>
     public int KillAll { get; init; } = 1;
 

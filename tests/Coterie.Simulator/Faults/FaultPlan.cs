@@ -18,6 +18,9 @@ public sealed class FaultPlan
     /// <summary>Longer than a node needs to make the verdict on its old store durable.</summary>
     private static readonly TimeSpan VerdictStored = TimeSpan.FromSeconds(1);
 
+    /// <summary>How long a power cut waits for commits to tear.</summary>
+    private static readonly TimeSpan CommitAwaited = TimeSpan.FromSeconds(1);
+
     private static readonly SicknessKind[] Sicknesses =
         [SicknessKind.SlowSyncs, SicknessKind.HungSyncs, SicknessKind.SlowReads, SicknessKind.SlowProcessor, SicknessKind.PacketLoss];
 
@@ -46,6 +49,7 @@ public sealed class FaultPlan
         [
             (FaultKind.Kill, options.Kill, () => Crash(Draw(), silent: false)),
             (FaultKind.Vanish, options.Vanish, () => Vanish(Draw())),
+            (FaultKind.Tear, options.Tear, Tear),
             (FaultKind.KillAll, options.KillAll, KillAll),
             (FaultKind.Pause, options.Pause, () => Pause(Draw())),
             (FaultKind.Cut, options.Cut, () => Cut(Draw(), Draw(), oneWay: false)),
@@ -209,6 +213,19 @@ public sealed class FaultPlan
             _vanishAgain = _cluster.Simulation.NowTicks + _options.VanishApart.Ticks;
             _cluster.SharingWith(node).ForEach(one => Crash(one, silent: true));
         }
+    }
+
+    private void Tear()
+    {
+        var victims = _cluster.Nodes.Where(_ => _random.Chance(0.7)).SelectMany(_cluster.SharingWith).Distinct().ToList();
+        _cluster.Simulation.RunUntil(() => 2 * victims.Count(static node => node.Disk.HasUnsynced) > victims.Count, CommitAwaited);
+        victims.RemoveAll(node => !_cluster.Nodes.Contains(node));
+        if (victims.Count(static node => node.Disk.HasUnsynced) > 1)
+        {
+            _cluster.Probes.Hit("several stores torn at once");
+        }
+
+        victims.ForEach(node => Crash(node, silent: true));
     }
 
     private void KillAll()

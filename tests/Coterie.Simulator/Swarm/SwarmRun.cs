@@ -23,6 +23,7 @@ public sealed record SwarmRun : ClusterRun
 
     private static readonly FaultOptions Weights = new()
     {
+        Tear = 2,
         ClockStep = 2,
         NoSpace = 2,
         SlowDisk = 2,
