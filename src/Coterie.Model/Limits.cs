@@ -335,6 +335,9 @@ public static class Limits
     /// <summary>Further bytes for those writes.</summary>
     public const long WriterReservedBytes = 4L * 1024 * 1024;
 
+    /// <summary>From this size on, a client's write waits or is rejected while the writer lags, so that small writes stay fast.</summary>
+    public const int WriterLargeWriteBytes = 256 * 1024;
+
     /// <summary>A batch of the writer loop takes no further write once it has this many bytes, so that one fsync stays short.</summary>
     public const int WriterBatchBytesMax = 1024 * 1024;
 

@@ -62,7 +62,7 @@ public sealed class LogDamageTests
             : 0;
     }
 
-    /// <summary>RocksDB's reader hangs on a recycled-log record type in an ordinary log. Garbage in a torn write can have such a type.</summary>
+    /// <summary>RocksDB's reader hangs on a recycled-log record type in an ordinary log. A torn write can have one.</summary>
     [Theory]
     [InlineData(5)]
     [InlineData(6)]

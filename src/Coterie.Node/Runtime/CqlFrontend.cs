@@ -49,6 +49,7 @@ internal sealed class CqlFrontend : IAsyncDisposable
             Status = status,
             Coordinators = coordinator.Router.All,
             Access = new AccessServices(new AccessControl(cluster.Metadata), Shares, Logins, node.Parts.Passwords, node.Parts.Audit),
+            Pace = new DiskPace(node.Writer.Pace!.TimeFor, () => node.Writer.Counts.QueuedBytes, node.Options.Timeouts.Write, node.Time),
             Clock = clock,
             ExpiryTime = node.Parts.ExpiryTime,
             LocalDatacenter = node.Options.Datacenter,

@@ -33,6 +33,8 @@ internal sealed class NodeContext
         {
             EngineFailed = fail,
             Delays = Disk.Commits,
+            Pace = new WriterPace(Time),
+            LagMax = Options.Timeouts.Write / 2,
         };
         State = new LocalState(parts.Engine, Writer);
         Store = new OwnStore(State, Time);

@@ -17,6 +17,8 @@ internal sealed class HintWrite(Action<HintWrite> giveBack) : IPendingWrite
 
     public int Bytes => _key.Length + _value.Length;
 
+    public bool IsNewLoad => true;
+
     /// <param name="value">The value of a put, or the end of a deleted range. Unused when one key is deleted.</param>
     /// <param name="then">Called before the reply, with whether the write is durable.</param>
     /// <param name="isSynced">True to sync before the reply in every sync mode.</param>

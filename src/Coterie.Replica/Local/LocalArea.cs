@@ -6,7 +6,8 @@ using Coterie.Storage.Writer;
 namespace Coterie.Replica.Local;
 
 /// <summary>Small named values under one prefix of the node's own key space. Not on a hot path.</summary>
-internal sealed class LocalArea(IStorageEngine engine, IStorageWriter writer, string prefix)
+/// <param name="isUrgent">Whether its writes go before the queued ones: see <see cref="IPendingWrite.IsUrgent"/>.</param>
+internal sealed class LocalArea(IStorageEngine engine, IStorageWriter writer, string prefix, bool isUrgent = false)
 {
     public byte[]? Get(string key)
     {
@@ -43,7 +44,7 @@ internal sealed class LocalArea(IStorageEngine engine, IStorageWriter writer, st
 
     private async Task WriteAsync((byte[] Key, byte[] Value)[] put, byte[][] deleted)
     {
-        var write = new Change(put, deleted);
+        var write = new Change(put, deleted, isUrgent);
         if (!writer.TryEnqueue(write))
         {
             throw new IOException("The writer's queue is full, or it has stopped.");
@@ -59,11 +60,13 @@ internal sealed class LocalArea(IStorageEngine engine, IStorageWriter writer, st
 
     private byte[] Key(string key) => Encoding.UTF8.GetBytes(prefix + key);
 
-    private sealed class Change((byte[] Key, byte[] Value)[] put, byte[][] deleted) : AwaitedWrite
+    private sealed class Change((byte[] Key, byte[] Value)[] put, byte[][] deleted, bool isUrgent) : AwaitedWrite
     {
         public override int Bytes => put.Sum(static one => one.Key.Length + one.Value.Length) + deleted.Sum(static one => one.Length);
 
         public override bool MayUseReserve => true;
+
+        public override bool IsUrgent => isUrgent;
 
         public override void AppendTo(StorageBatch batch)
         {

@@ -8,11 +8,15 @@ using Coterie.Storage.Writer;
 namespace Coterie.Replica.Local;
 
 /// <summary>A node's own persistent state: its identity and its hybrid clock's ceiling. Each write completes when durable.</summary>
+/// <remarks>
+/// These writes go before queued rows, or the clock would run out of timestamps behind them. So nothing may be kept here that stands for
+/// "all earlier writes are durable", as the records of <see cref="Deletes.HorizonStore"/> do.
+/// </remarks>
 public sealed class LocalState(IStorageEngine engine, IStorageWriter writer)
 {
     private const string TableCeilingPrefix = "node/stamp-ceiling/";
 
-    private readonly LocalArea _area = new(engine, writer, "node/");
+    private readonly LocalArea _area = new(engine, writer, "node/", isUrgent: true);
 
     public FormatLevel Format => engine.Format;
 

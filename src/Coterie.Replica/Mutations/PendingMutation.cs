@@ -20,6 +20,10 @@ internal sealed class PendingMutation(MutationHandler owner) : IPendingWrite
 
     public int Bytes => _body.Length;
 
+    public bool IsNewLoad => true;
+
+    public bool OnlyMerges => true;
+
     /// <param name="stamps">The timestamp tracker, if a node's clock timestamped the mutation; otherwise null.</param>
     public void Begin(ReadOnlySpan<byte> body, ReplyTo reply, in RowOrigin origin, ClockStamps? stamps)
     {

@@ -17,6 +17,8 @@ internal sealed class AcceptStep(PaxosHandler owner, byte[] key, PartitionAccept
 
     public override int Bytes => accept.Proposal.Mutation.Length + Partition.Key.Length;
 
+    public override bool IsNewLoad => accept.IsNew;
+
     protected override bool WaitsForProposal => accept.Expected is not null;
 
     protected override bool IsOfOneLevel => !accept.Proposal.IsShared;

@@ -11,8 +11,12 @@ namespace Coterie.Replica.Paxos;
 internal sealed class CommitStep(PaxosHandler owner, byte[] key, Guid id, Proposal? given, ReplyTo reply) : PaxosStep(owner, key, reply)
 {
     private bool _isRemembered = true;
+    private int? _bytes;
 
-    public override int Bytes => (given?.Mutation.Length ?? 0) + Partition.Key.Length;
+    /// <summary>The rows may be those of the accepted proposal. Its size is read once, since it can change in the queue.</summary>
+    public override int Bytes => _bytes ??= (given?.Mutation.Length ?? PendingBytes) + Partition.Key.Length;
+
+    private int PendingBytes => (Partition.State.PendingOf(isLocal: false) ?? Partition.State.PendingOf(isLocal: true))?.Value.Length ?? 0;
 
     protected override bool IsOfOneLevel => given is { IsShared: false };
 

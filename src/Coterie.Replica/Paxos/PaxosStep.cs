@@ -22,6 +22,8 @@ internal abstract class PaxosStep(PaxosHandler owner, byte[] key, ReplyTo reply)
 
     public abstract int Bytes { get; }
 
+    public virtual bool IsNewLoad => false;
+
     public bool ResumesOnTimeout => true;
 
     protected PaxosHandler Owner => owner;

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Coterie.Storage.Rocks;
 
-/// <summary>Truncates the write-ahead logs at the first unreadable record, if a crash can explain it. That leaves a prefix of the writes.</summary>
+/// <summary>Truncates the write-ahead logs at the first unreadable record, if a crash can explain it.</summary>
 /// <remarks>
 /// If every commit was synced, only the last can be torn, and damage before a later commit is corruption. Otherwise the disk may hold any
 /// subset of the unsynced data. RocksDB's point-in-time recovery is then enabled too, for gaps that no single log shows. RocksDB never gets
@@ -10,7 +10,7 @@ namespace Coterie.Storage.Rocks;
 /// </remarks>
 internal static class LogCut
 {
-    /// <summary>Truncates the logs, and describes what was unreadable; empty if nothing was. Safe to repeat after an interruption.</summary>
+    /// <summary>Truncates the logs, and describes what was unreadable; empty if nothing was. Safe to repeat.</summary>
     /// <param name="mayHaveGaps">Whether the machine went down with unsynced commits.</param>
     /// <exception cref="StorageCorruptException">Synced data is damaged. Nothing was changed.</exception>
     /// <exception cref="IOException">A log could not be truncated.</exception>
@@ -43,7 +43,8 @@ internal static class LogCut
                 ? $"{unreadable}. "
                 : throw new StorageCorruptException(string.Create(
                     CultureInfo.InvariantCulture,
-                    $"{log} is damaged at byte {damage.Offset}: intact records follow, so synced data is lost there. The store stays closed."));
+                    $"{log} is damaged at byte {damage.Offset}: intact records follow, so synced data is lost there.")
+                    + " The store stays closed.");
         }
 
         return said;

@@ -10,6 +10,8 @@ public abstract class AwaitedWrite : IPendingWrite
 
     public virtual bool MayUseReserve => false;
 
+    public virtual bool IsUrgent => false;
+
     public Task<WriteResult> Done => _done.Task;
 
     public abstract void AppendTo(StorageBatch batch);

@@ -22,6 +22,24 @@ public interface IPendingWrite
     /// <summary>True for a small write that frees space or stores node-local state. It may use the reserves of disk and queue.</summary>
     bool MayUseReserve => false;
 
+    /// <summary>
+    /// True for a write that goes before all queued writes that are not urgent. It must not depend on them, and its completion says nothing
+    /// about them. Urgent writes keep their order among themselves.
+    /// </summary>
+    bool IsUrgent => false;
+
+    /// <summary>
+    /// True if the write only merges rows, so that it has the same effect in any order. A small one then goes before queued large writes,
+    /// but never before a write that <see cref="MayUseReserve"/>: that may remove its range, or store a state on which it depends.
+    /// </summary>
+    bool OnlyMerges => false;
+
+    /// <summary>
+    /// True if the write brings new data from a client, so that rejecting it wastes no earlier work. If it is large, it is rejected while
+    /// the writer lags.
+    /// </summary>
+    bool IsNewLoad => false;
+
     /// <summary>Adds the write's operations to the batch. Called once, on the writer loop.</summary>
     void AppendTo(StorageBatch batch);
 

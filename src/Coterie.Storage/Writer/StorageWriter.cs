@@ -12,29 +12,41 @@ namespace Coterie.Storage.Writer;
 /// accumulates during the commit, so batch size follows the load and no write is delayed to fill a batch.
 /// </summary>
 /// <remarks>
-/// Invariants: each write completes exactly once, in queue order. None completes as durable before the engine's commit returns, or after
-/// the engine has failed. A batch is synced unless the mode allows otherwise and nothing in it requires a sync; <see cref="StopAsync"/>
-/// syncs everything in every mode. The loop is one async method on its caller's scheduler, with no thread of its own, and queuing a write
-/// does not allocate.
+/// Invariants: each write completes exactly once, in queue order, except for those that may go ahead (<see cref="IPendingWrite.IsUrgent"/>,
+/// <see cref="IPendingWrite.OnlyMerges"/>). None completes as durable before the engine's commit returns, or after the engine has failed.
+/// A batch is synced unless the mode allows otherwise and nothing in it requires a sync; <see cref="StopAsync"/> syncs everything in every
+/// mode. The loop is one async method on its caller's scheduler, with no thread of its own, and queuing a write does not allocate.
 /// </remarks>
 public sealed partial class StorageWriter : IStorageWriter
 {
+    /// <summary>After so many batches without a write from the queue, small writes stop passing it.</summary>
+    private const int QueueSkippedMax = 4;
+
     private readonly IStorageEngine _engine;
     private readonly StorageWriterOptions _options;
     private readonly MerkleLeaves? _leaves;
     private readonly ILogger _logger;
     private readonly Channel<IPendingWrite> _queue;
+
+    // The writes that go before those in the queue. Both together keep the queue's limits.
+    private readonly Channel<IPendingWrite> _ahead;
     private readonly AsyncSignal _queued = new();
     private readonly StorageBatch _batch = new();
     private readonly StorageBatch _nothing = new() { IsSynced = true };
     private readonly List<IPendingWrite> _writes = [];
     private Task? _loop;
+    private long _takenBytes;
     private bool _failed;
     private bool _full;
 
     // Whether the engine has unsynced batches, and whether the next batch must sync. Other threads request a sync; the loop performs it.
     private bool _hasUnsynced;
     private bool _isSyncDue;
+
+    // How many of the queue's writes are worth passing, how many must not be passed, and how many batches in a row took none of them.
+    private int _largeQueued;
+    private int _fencesQueued;
+    private int _queueSkipped;
 
     // The counters behind Counts. Queued bytes and rejected writes change on any thread, the others only on the loop.
     private long _queuedBytes;
@@ -58,8 +70,8 @@ public sealed partial class StorageWriter : IStorageWriter
         _leaves = leaves;
         Listeners = listeners ?? [];
         _logger = logger;
-        _queue = Channel.CreateBounded<IPendingWrite>(
-            new BoundedChannelOptions(options.QueuedWritesMax + Limits.WriterReservedWrites) { SingleReader = true });
+        var capacity = new BoundedChannelOptions(options.QueuedWritesMax + Limits.WriterReservedWrites) { SingleReader = true };
+        (_queue, _ahead) = (Channel.CreateBounded<IPendingWrite>(capacity), Channel.CreateBounded<IPendingWrite>(capacity));
     }
 
     /// <summary>
@@ -77,10 +89,16 @@ public sealed partial class StorageWriter : IStorageWriter
     /// <summary>Times the commits; null for no timing.</summary>
     public DelayMeter? Delays { get; init; }
 
+    /// <summary>Times the large batches; null for no timing.</summary>
+    public WriterPace? Pace { get; init; }
+
+    /// <summary>The time that the queue may need, by <see cref="Pace"/>, before large new writes are rejected.</summary>
+    public TimeSpan LagMax { get; init; } = TimeSpan.MaxValue;
+
     public ProgressMark Progress { get; } = new("the storage writer");
 
     public StorageWriterCounts Counts => new(
-        _queue.Reader.Count,
+        QueuedWrites,
         Volatile.Read(ref _queuedBytes),
         Volatile.Read(ref _durableWrites),
         Volatile.Read(ref _syncs),
@@ -90,7 +108,12 @@ public sealed partial class StorageWriter : IStorageWriter
         Volatile.Read(ref _failedWrites));
 
     /// <summary>Whether the queue has room outside its reserve. Threads that race may each take one place of the reserve.</summary>
-    private bool HasRoom => _queue.Reader.Count < _options.QueuedWritesMax;
+    private bool HasRoom => QueuedWrites < _options.QueuedWritesMax;
+
+    private bool MayPassQueue =>
+        Volatile.Read(ref _largeQueued) > 0 && Volatile.Read(ref _fencesQueued) == 0 && Volatile.Read(ref _queueSkipped) < QueueSkippedMax;
+
+    private int QueuedWrites => _queue.Reader.Count + _ahead.Reader.Count;
 
     /// <summary>Starts the loop on the caller's scheduler.</summary>
     public void Start()
@@ -105,7 +128,8 @@ public sealed partial class StorageWriter : IStorageWriter
         var bytes = write.Bytes;
         var queued = Interlocked.Add(ref _queuedBytes, bytes);
         var bytesMax = _options.QueuedBytesMax + (write.MayUseReserve ? Limits.WriterReservedBytes : 0);
-        if ((queued <= bytesMax || queued == bytes) && (write.MayUseReserve || HasRoom) && _queue.Writer.TryWrite(write))
+        var fits = queued == bytes || (queued <= bytesMax && !(IsTooLarge(bytes, ahead: queued - bytes) && write.IsNewLoad));
+        if (fits && (write.MayUseReserve || HasRoom) && TryAdd(write, bytes))
         {
             _queued.Set();
             return true;
@@ -136,14 +160,58 @@ public sealed partial class StorageWriter : IStorageWriter
     /// <summary>Rejects new writes, commits and syncs the queued ones, and completes after the last of them has completed.</summary>
     public Task StopAsync()
     {
-        _queue.Writer.TryComplete();
+        Close();
         _queued.Set();
         return _loop ?? Task.CompletedTask;
     }
 
+    private bool TryAdd(IPendingWrite write, int bytes)
+    {
+        if (write.IsUrgent || (MayPassQueue && !IsWorthPassing(bytes) && write.OnlyMerges))
+        {
+            return _ahead.Writer.TryWrite(write);
+        }
+
+        CountInQueue(write, bytes, 1);
+        if (_queue.Writer.TryWrite(write))
+        {
+            return true;
+        }
+
+        CountInQueue(write, bytes, -1);
+        return false;
+    }
+
+    private bool IsWorthPassing(int bytes) => bytes > _options.BatchBytesMax / 4;
+
+    private void CountInQueue(IPendingWrite write, int bytes, int change)
+    {
+        if (write.MayUseReserve)
+        {
+            Interlocked.Add(ref _fencesQueued, change);
+        }
+        else if (IsWorthPassing(bytes))
+        {
+            Interlocked.Add(ref _largeQueued, change);
+        }
+    }
+
+    private void Close()
+    {
+        _ahead.Writer.TryComplete();
+        _queue.Writer.TryComplete();
+    }
+
+    /// <summary>
+    /// Whether a large write would delay the small ones after it for too long, or take the queue's last eighth from them. One that has
+    /// little ahead of it is always accepted, so large writes go on at the disk's pace.
+    /// </summary>
+    private bool IsTooLarge(long bytes, long ahead) => bytes >= Limits.WriterLargeWriteBytes && ahead >= Limits.WriterLargeWriteBytes
+        && (ahead + bytes > _options.QueuedBytesMax / 8 * 7 || Pace?.TimeFor(ahead) > LagMax);
+
     private async Task RunAsync()
     {
-        while (!_queue.Reader.Completion.IsCompleted)
+        while (!_queue.Reader.Completion.IsCompleted || !_ahead.Reader.Completion.IsCompleted)
         {
             await _queued.WaitAsync();
             for (Progress.Step(); FillBatch(); Progress.Step())
@@ -170,21 +238,45 @@ public sealed partial class StorageWriter : IStorageWriter
     {
         _batch.Clear();
         _writes.Clear();
-        var any = false;
-        while ((!any || (_batch.Bytes + FollowingBytes() < _options.BatchBytesMax && !MustEndBatch()))
-            && _queue.Reader.TryRead(out var write))
+        _takenBytes = 0;
+        Pace?.BeginBatch();
+        var (any, anyOfQueue) = (false, false);
+        while (NextSource(isFirst: !any) is var from && from.TryPeek(out var write) && (!any || MayJoinBatch(write)) && from.TryRead(out _))
         {
             _batch.MayUseReserve = write.MayUseReserve && (!any || _batch.MayUseReserve);
             any = true;
-            Interlocked.Add(ref _queuedBytes, -write.Bytes);
+            var bytes = write.Bytes;
+            _takenBytes += bytes;
+            Interlocked.Add(ref _queuedBytes, -bytes);
+            if (from == _queue.Reader)
+            {
+                anyOfQueue = true;
+                CountInQueue(write, bytes, -1);
+            }
+
             Append(write);
         }
 
+        Volatile.Write(ref _queueSkipped, anyOfQueue || _queue.Reader.Count == 0 ? 0 : _queueSkipped + 1);
         return any;
     }
 
-    /// <summary>On a full disk, writes that may use the reserve get batches of their own.</summary>
-    private bool MustEndBatch() => _full && (!_queue.Reader.TryPeek(out var next) || next.MayUseReserve != _batch.MayUseReserve);
+    /// <summary>
+    /// The queue is looked at first, so that a barrier in it comes after every earlier write that went ahead. Only a large write that has
+    /// been skipped goes before those, or a stream of small writes would keep it waiting for ever.
+    /// </summary>
+    private ChannelReader<IPendingWrite> NextSource(bool isFirst) => _queue.Reader.TryPeek(out var head)
+        && ((isFirst && _queueSkipped > 0 && !head.MayUseReserve && IsWorthPassing(head.Bytes)) || !_ahead.Reader.TryPeek(out _))
+            ? _queue.Reader
+            : _ahead.Reader;
+
+    /// <summary>
+    /// A write that fills a batch by itself gets its own, so that those before it do not wait for it. On a full disk, so do writes that
+    /// may use the reserve.
+    /// </summary>
+    private bool MayJoinBatch(IPendingWrite next) => _batch.Bytes + FollowingBytes() < _options.BatchBytesMax
+        && next.Bytes < _options.BatchBytesMax
+        && (!_full || next.MayUseReserve == _batch.MayUseReserve);
 
     private int FollowingBytes()
     {
@@ -229,6 +321,11 @@ public sealed partial class StorageWriter : IStorageWriter
         {
             // Syncs earlier acknowledged writes separately, because on a full disk the next batch would fail too.
             await SyncAsync();
+        }
+
+        if (result == WriteResult.Durable)
+        {
+            Pace?.EndBatch(_takenBytes);
         }
 
         CompleteAll(result);
@@ -342,7 +439,7 @@ public sealed partial class StorageWriter : IStorageWriter
     private void Fail(Exception exception)
     {
         _failed = true;
-        _queue.Writer.TryComplete();
+        Close();
         LogFailed(exception);
         EngineFailed?.Invoke(exception as StorageFailedException ?? new StorageFailedException(exception.Message, exception));
     }
@@ -382,7 +479,7 @@ public sealed partial class StorageWriter : IStorageWriter
 /// <param name="DurableWrites">Writes completed as durable. Divided by Syncs, it gives the group commit size.</param>
 /// <param name="Syncs">The number of commits that waited for an fsync.</param>
 /// <param name="SyncedBytes">Bytes of all committed batches.</param>
-/// <param name="RefusedWrites">Writes rejected because the queue was full.</param>
+/// <param name="RefusedWrites">Writes rejected because the queue was full, or too long for a large write.</param>
 /// <param name="FullWrites">Writes completed as <see cref="WriteResult.Full"/>.</param>
 /// <param name="FailedWrites">Writes completed as <see cref="WriteResult.Failed"/>.</param>
 public readonly record struct StorageWriterCounts(

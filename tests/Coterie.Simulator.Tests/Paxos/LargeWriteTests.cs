@@ -35,6 +35,64 @@ public sealed class LargeWriteTests
             Assert.All(script.Cluster.Nodes, node => Assert.InRange(node.Node!.WriterCounts.SyncedBytes / Bytes / writes, 1, Copies));
         });
 
+    [Theory]
+    [InlineData(false, 300)]
+    [InlineData(true, 150)]
+    public void Clients_that_write_more_than_the_disks_take_slow_down_only_themselves(bool isConditional, int millisecondsPerMegabyte) =>
+        Script.Run(new(), script =>
+        {
+            const int Writers = 12;
+            script.Must(
+                $"CREATE KEYSPACE k WITH replication = {Replication.Three}",
+                "CREATE TABLE k.large (p int PRIMARY KEY, v blob)",
+                "CREATE TABLE k.small (p int PRIMARY KEY)");
+            foreach (var node in script.Cluster.Nodes)
+            {
+                node.SlowDisk.DelayPerMegabyte = TimeSpan.FromMilliseconds(millisecondsPerMegabyte);
+            }
+
+            var (value, once) = (new byte[Bytes / 3], new RequestOptions { SafeToRepeat = false });
+            var (next, large, end) = (0, 0, script.Now.AddSeconds(10));
+            var failures = script.WithClient(async db =>
+            {
+                // The first large write shows each node the speed of its disk.
+                await Large();
+                return await Task.WhenAll([RepeatAsync(Small), .. Enumerable.Range(0, Writers).Select(_ => RepeatAsync(Large))]);
+
+                Task Small() => db.ExecuteAsync($"INSERT INTO k.small (p) VALUES ({next++})", once);
+
+                async Task Large()
+                {
+                    await (isConditional
+                        ? db.ExecuteAsync($"INSERT INTO k.large (p, v) VALUES ({next++}, {value}) IF NOT EXISTS", once)
+                        : db.ExecuteAsync($"INSERT INTO k.large (p, v) VALUES ({next++}, {value})", once));
+                    large++;
+                }
+            });
+
+            Assert.Empty(failures[0]);
+            Assert.InRange(large, Writers, int.MaxValue);
+
+            async Task<List<string>> RepeatAsync(Func<Task> write)
+            {
+                var errors = new List<string>();
+                while (script.Now < end)
+                {
+                    try
+                    {
+                        await write();
+                    }
+                    catch (CoterieException e)
+                    {
+                        errors.Add(e.Message);
+                    }
+
+                    await Task.Delay(TimeSpan.FromMilliseconds(200), script.Time);
+                }
+
+                return errors;
+            }
+        });
 
     [Fact]
     public void A_write_succeeds_although_every_sync_takes_longer_than_the_fast_round_may() => Script.Run(new(), script =>

@@ -6,6 +6,8 @@ namespace Coterie.Storage.Tests.Writer;
 internal sealed class Write(int bytes, bool breaks = false, StorageArea area = StorageArea.Local, bool requiresSync = false)
     : IPendingWrite
 {
+    private static long _places;
+
     private readonly TaskCompletionSource<WriteResult> _result = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     public Task<WriteResult> Result => _result.Task;
@@ -14,8 +16,18 @@ internal sealed class Write(int bytes, bool breaks = false, StorageArea area = S
 
     public bool MayUseReserve { get; init; }
 
+    public bool IsUrgent { get; init; }
+
+    public bool IsNewLoad { get; init; }
+
+    public bool OnlyMerges { get; init; }
+
+    /// <summary>Grows with the moment at which the write was added to a batch; 0 before.</summary>
+    public long Place { get; private set; }
+
     public void AppendTo(StorageBatch batch)
     {
+        Place = Interlocked.Increment(ref _places);
         batch.Put(area, [1], [2]);
         if (requiresSync)
         {

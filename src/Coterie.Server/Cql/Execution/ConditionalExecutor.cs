@@ -26,7 +26,7 @@ internal sealed class ConditionalExecutor(CqlServices services)
     public async ValueTask ExecuteAsync(
         ClientRequest request, CompiledStatement compiled, IReadOnlyList<(ModificationPlan Plan, BoundValues Values)> statements, bool isBatch)
     {
-        using var turn = await services.LargeConditional.TakeAsync(request.Body.Length);
+        using var turn = await services.Pace.TakeAsync(services.LargeConditional, request.Body.Length);
         var keyspace = ModificationExecutor.KeyspaceOf(compiled.Metadata, statements[0].Plan.Table.Keyspace);
         if (!keyspace.IsLeaderBased)
         {

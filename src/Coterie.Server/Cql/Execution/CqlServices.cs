@@ -19,6 +19,8 @@ internal sealed record CqlServices(
     /// <summary>A narrower limit for conditional writes, which is taken after <see cref="Large"/>.</summary>
     public LargeRequests LargeConditional { get; } = new(Limits.CqlLargeConditionalBytesAtOnceMax);
 
+    public required DiskPace Pace { get; init; }
+
     /// <summary>The time, in seconds, against which this request evaluates TTLs. Null to use the node's clock.</summary>
     public int? NowSecondsOf(QueryParameters parameters) => parameters.NowInSeconds ?? (int?)ExpiryTime?.GetUtcNow().ToUnixTimeSeconds();
 

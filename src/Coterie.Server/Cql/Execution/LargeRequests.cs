@@ -51,7 +51,8 @@ internal sealed class LargeRequests(long bytesAtOnceMax)
     }
 
     /// <summary>Takes a permit for a read's expected response, unless the request is large itself and would wait for its own permit.</summary>
-    public ValueTask<Permit> TakeForAnswerAsync(ClientRequest request, in StatementContext statement) => request.Body.Length >= BytesMin ? default : TakeAsync(ExpectedOf(statement));
+    public ValueTask<Permit> TakeForAnswerAsync(ClientRequest request, in StatementContext statement) =>
+        request.Body.Length >= Limits.WriterLargeWriteBytes ? default : TakeAsync(ExpectedOf(statement));
 
     /// <summary>The statement's expected response size in bytes. 0 if it is small or not yet known.</summary>
     public int ExpectedOf(in StatementContext statement) => !_answers.IsEmpty && _answers.TryGetValue(statement.Id, out var bytes) ? bytes : 0;

@@ -46,7 +46,7 @@ internal sealed class RequestDispatcher : IRequestDispatcher
         try
         {
             await _services.Heartbeats.SettleTimeAsync();
-            using var turn = await _services.Large.TakeAsync(request.Body.Length);
+            using var turn = await _services.Pace.TakeAsync(_services.Large, request.Body.Length);
             await DispatchAsync(request);
         }
         catch (Exception refusal) when (DependsOnMetadata(refusal))
