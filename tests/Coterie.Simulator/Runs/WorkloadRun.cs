@@ -33,7 +33,7 @@ public abstract record WorkloadRun : ClusterRun
     /// <summary>Repeats reads at ALL, which have repaired the replicas. Returns a violation if they still find differences.</summary>
     /// <remarks>
     /// A reply omits the tombstones below its replica's horizon. So equal replicas reply differently while a new horizon spreads, and the
-    /// reads are then repeated later.
+    /// reads are then repeated later. So they are while the nodes' own reads of other tables meet differences, which are counted too.
     /// </remarks>
     /// <param name="table">The table that is read, with its keyspace.</param>
     protected string? DifferencesIn(SimulatedCluster cluster, string table, Action reads)
@@ -49,7 +49,8 @@ public abstract record WorkloadRun : ClusterRun
             }
 
             horizons.UnionWith(HorizonsOf(cluster, table));
-            if (horizons.CountBy(static one => one.Group).All(static group => group.Value == 1) || cluster.Simulation.Now > end)
+            var hasOneHorizon = horizons.CountBy(static one => one.Group).All(static group => group.Value == 1);
+            if ((hasOneHorizon && !OthersMeetDifferences(cluster)) || cluster.Simulation.Now > end)
             {
                 return $"replicas differ after a read at ALL: {differences} reads met a difference";
             }
@@ -58,6 +59,13 @@ public abstract record WorkloadRun : ClusterRun
 
     /// <summary>The addresses that the clients use if the workload runs alone.</summary>
     protected virtual IReadOnlyList<IPEndPoint> NodesOfClients(SimulatedCluster cluster) => cluster.CqlAddresses;
+
+    private static bool OthersMeetDifferences(SimulatedCluster cluster)
+    {
+        var before = cluster.DigestMismatches;
+        cluster.Simulation.RunFor(HorizonPause);
+        return cluster.DigestMismatches > before;
+    }
 
     /// <summary>The horizons that the replicas of each of the table's groups have.</summary>
     private static HashSet<(UInt128 Group, CreationTime Horizon)> HorizonsOf(SimulatedCluster cluster, string table) =>
