@@ -159,6 +159,22 @@ groups:
           summary: "{{ $labels.instance }} is sick: {{ $labels.cause }}"
           description: "The other nodes keep working. Mend it before a second node fails; its log has the figures."
           runbook: docs/guide/troubleshooting.md#sick-nodes
+      - alert: CoterieRowsLost
+        expr: coterie_tables_with_lost_rows > 0
+        for: 1m
+        labels: { severity: page }
+        annotations:
+          summary: "{{ $value }} tables have rows of which all copies were lost"
+          description: "Their reads and writes fail. Put the lost disk back, or run: coterie accept-loss"
+          runbook: docs/guide/troubleshooting.md#rows-lost
+      - alert: CoterieWritesMayBeLost
+        expr: coterie_tables_missing_writes > 0
+        for: 1m
+        labels: { severity: ticket }
+        annotations:
+          summary: "{{ $value }} tables may lack acknowledged writes"
+          description: "A quorum of their copies was lost at once. Check them, then run: coterie accept-loss"
+          runbook: docs/guide/troubleshooting.md#writes-may-be-lost
       - alert: CoterieFloorsAhead
         expr: coterie_floors_ahead > 0
         for: 1m

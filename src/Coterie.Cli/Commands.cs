@@ -40,6 +40,7 @@ internal static class Commands
         ShrinkCommand.Create(),
         RemoveCommand.Create(),
         TakeOverCommand.Create(),
+        AcceptLossCommand.Create(),
         RepairCommand.Create(),
         ResetFloorsCommand.Create(),
         CompactCommand.Create(),

@@ -28,8 +28,8 @@ public enum RequestResult : byte
 /// <param name="DataPresent">For reads: whether the replica asked for data answered.</param>
 public readonly record struct RequestOutcome(RequestResult Result, int Required, int Answered, int Failed, bool DataPresent)
 {
-    /// <summary>Shares the field of <see cref="Failed"/>, since a field of its own would make the struct half as large again.</summary>
-    private const int FloorAheadBit = 0x8000;
+    /// <summary>These share the field of <see cref="Failed"/>, since one of their own would make the struct half as large again.</summary>
+    private const int FloorAheadBit = 0x8000, RangeLostBit = 0x4000, Bits = FloorAheadBit | RangeLostBit;
 
     // Stored as ushort to keep the struct small: each request copies it several times and holds it while waiting.
     private readonly ushort _required = Count(Required);
@@ -50,8 +50,8 @@ public readonly record struct RequestOutcome(RequestResult Result, int Required,
 
     public int Failed
     {
-        get => _failed & ~FloorAheadBit;
-        init => _failed = (ushort)(Count(value) | (_failed & FloorAheadBit));
+        get => _failed & ~Bits;
+        init => _failed = (ushort)(Count(value) | (_failed & Bits));
     }
 
     /// <summary>The refusal of an increment whose row has no room for its id. No replica was written to, so none was required.</summary>
@@ -66,7 +66,14 @@ public readonly record struct RequestOutcome(RequestResult Result, int Required,
     public bool IsFloorAhead
     {
         get => (_failed & FloorAheadBit) != 0;
-        init => _failed = (ushort)(Failed | (value ? FloorAheadBit : 0));
+        init => _failed = (ushort)((_failed & ~FloorAheadBit) | (value ? FloorAheadBit : 0));
+    }
+
+    /// <summary>Whether the request failed because all copies of a range that it needs were lost.</summary>
+    public bool IsRangeLost
+    {
+        get => (_failed & RangeLostBit) != 0;
+        init => _failed = (ushort)((_failed & ~RangeLostBit) | (value ? RangeLostBit : 0));
     }
 
     /// <summary>The replicas whose failures made the request fail; null for other results, or if they are unknown.</summary>

@@ -1,4 +1,5 @@
 using Coterie.Cluster;
+using Coterie.Cluster.Ring;
 using Coterie.Model.Metadata;
 using Coterie.Model.Schema;
 
@@ -10,6 +11,9 @@ internal interface IRequest<TSelf>
     TableSchema Table { get; }
 
     TimeSpan Timeout { get; init; }
+
+    /// <summary>Whether the request reads or writes any of the group's ranges.</summary>
+    bool Needs(ReplicaGroup group);
 
     /// <summary>The same request under the storage id that a TRUNCATE has given its table.</summary>
     TSelf In(TableSchema table);

@@ -191,6 +191,9 @@ public static class Limits
     /// <summary>Total tables kept for undrop. It equals the cluster's table limit, so that even the largest keyspace can be restored.</summary>
     public const int DroppedTablesMax = TablesMax;
 
+    /// <summary>Records of lost copies in the metadata. Each concerns one set of replicas, and any number of tables.</summary>
+    public const int LossesMax = 65_536;
+
     /// <summary>Keyspaces of one cluster.</summary>
     public const int KeyspacesMax = 1_000;
 

@@ -17,6 +17,8 @@ using Coterie.Model.Threading;
 using Coterie.Model.Time;
 using Coterie.Node.Runtime;
 using Coterie.Repair;
+using Coterie.Replica.Completeness;
+using Coterie.Replica.Damage;
 using Coterie.Replica.Deletes;
 using Coterie.Replica.Feeds;
 using Coterie.Replica.Mutations;
@@ -55,6 +57,7 @@ public sealed class CoterieNode : IAsyncDisposable
     private CoordinatorRuntime? _coordinator;
     private CqlFrontend? _frontend;
     private LossWatch? _lossWatch;
+    private DamagedStoreWatch? _damageWatch;
     private RollbackRecorder? _rollback;
     private volatile bool _hasStarted;
     private volatile bool _isStopping;
@@ -180,8 +183,14 @@ public sealed class CoterieNode : IAsyncDisposable
     /// <summary>The tables whose copies this node has found to differ among a Raft group's members.</summary>
     public IReadOnlyList<string> DifferingIn(GroupId group) => _replica?.AntiEntropy.Groups?.DifferingIn(group) ?? [];
 
+    /// <summary>What this node holds of each range. Null before startup.</summary>
+    public RangeStates? Ranges => _replica?.Ranges;
+
+    /// <inheritdoc cref="DamagedStoreWatch.Obstacle"/>
+    public string? DamagedStoreObstacle => _damageWatch?.Obstacle;
+
     /// <summary>The number of tables and groups for which this node refuses reads while it recovers lost data. Null unless it is serving.</summary>
-    public int? Incomplete => IsServing ? CountIncomplete() : null;
+    public int? Incomplete => IsServing ? Ranges!.Recovering : null;
 
     /// <summary>Hot partitions, huge partitions and tombstone-heavy reads. Null before startup.</summary>
     public PartitionOutliers? Outliers => _replica?.Outliers;
@@ -302,8 +311,10 @@ public sealed class CoterieNode : IAsyncDisposable
         await _frontend.StartAsync(linked.Token);
         _hasStarted = true;
         _context.Log.Serving(Id);
-        _lossWatch = new LossWatch(_context, CountIncomplete);
+        _lossWatch = new LossWatch(_context, () => replica.Ranges.Lacking);
         _context.Start(_lossWatch);
+        _damageWatch = new DamagedStoreWatch(_context, cluster.Context, replica);
+        _context.Start(_damageWatch);
         foreach (var schedule in Backups?.Loops ?? [])
         {
             _context.Start(schedule);
@@ -311,7 +322,7 @@ public sealed class CoterieNode : IAsyncDisposable
     }
 
     /// <summary>Stops the node so that the host restarts it, after an operator has declared its store part of a rollback.</summary>
-    public void RestartForRollback() => Fail(new TimelineChangedException("An operator has declared a rollback."));
+    public void RestartForRollback() => Fail(new RestartException("An operator has declared a rollback."));
 
     /// <summary>Starts one of the host's loops, with the node's own failure handling. The caller disposes of it.</summary>
     public void Supervise(BackgroundLoop loop) => _context.Start(loop);
@@ -341,7 +352,7 @@ public sealed class CoterieNode : IAsyncDisposable
             var cluster = _cluster = new ClusterRuntime(_context, Id, clock, HasItsData);
             _rollback = await RollbackRecorder.PrepareAsync(_context, cluster);
             var deletes = ReplicaRuntime.LoadDeletes(_context, cluster);
-            await _losses.RecordLostWritesAsync(deletes);
+            await _losses.RecordLossesAsync(cluster, deletes);
             var replica = _replica = new ReplicaRuntime(_context, cluster, deletes);
             if (replica.RecoversPaxosState)
             {
@@ -357,7 +368,7 @@ public sealed class CoterieNode : IAsyncDisposable
             catch (LostIdentityException lost)
             {
                 await cluster.DisposeAsync();
-                await _losses.AdoptIdentityAsync(lost.Member, lost.Timeline);
+                await _losses.AdoptIdentityAsync(lost);
                 Id = lost.Member;
             }
         }
@@ -381,15 +392,7 @@ public sealed class CoterieNode : IAsyncDisposable
 
     /// <summary>Whether the node is serving, and is not refilling a lost store. The loss of its latest writes does not count.</summary>
     /// <remarks>Neither does a Raft group that it is only joining. That may wait for the very node that asks.</remarks>
-    private bool HasItsData()
-    {
-        return IsServing && _cluster!.Metadata.VotesLostAt is { } lostAt
-            && (lostAt == Epoch.Zero || (_replica!.Incomplete == 0 && !_replica.Groups.Closed().Any(IsMember)));
-
-        bool IsMember(ReplicaGroup group) => group.Roster.In(group.Roster.Present).Contains(Id);
-    }
-
-    private int CountIncomplete() => _replica is { } replica ? replica.Incomplete + replica.Groups.Closed().Count : 0;
+    private bool HasItsData() => IsServing && _cluster!.Metadata.VotesLostAt is { } lostAt && (lostAt == Epoch.Zero || Incomplete == 0);
 
     private async Task StopOnceAsync()
     {
@@ -405,6 +408,7 @@ public sealed class CoterieNode : IAsyncDisposable
         _stopping.Cancel();
         await StopAsync(_frontend?.Dynamo);
         await StopAsync(_frontend?.Sequencers);
+        await StopAsync(_damageWatch);
         await StopAsync(_lossWatch);
         await StopAsync(_rollback);
         await StopAsync(_replica);
@@ -427,7 +431,7 @@ public sealed class CoterieNode : IAsyncDisposable
         if (_failed.TrySetResult(error))
         {
             if (error is LeftClusterException or SecondClusterException or ReplacedStoreException or OldStoreException
-                or TimelineChangedException)
+                or RestartException or DamagedStoreException)
             {
                 _context.Log.Left(error.Message);
             }

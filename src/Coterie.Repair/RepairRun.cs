@@ -19,6 +19,9 @@ public sealed class RepairRun(string? keyspace, string? table, bool dryRun)
 
     public bool DryRun { get; } = dryRun;
 
+    /// <summary>Whether this node compares its leaderless rows with all their other replicas, and no Raft groups.</summary>
+    internal bool IsHandover { get; init; }
+
     /// <summary>The number of comparisons, one per table, replica group and peer; -1 until it is known.</summary>
     public int PartsTotal { get; internal set; } = -1;
 
@@ -53,6 +56,9 @@ public sealed record RepairPart(string Keyspace, string Table, NodeId Peer, Exch
     public string? Failure { get; internal set; }
 
     public bool IsDone { get; internal set; }
+
+    /// <summary>Identifies the compared rows, of which there may be parts with several peers.</summary>
+    internal (StorageId Table, UInt128 Group) TableRanges { get; init; }
 
     /// <summary>The outcome; meaningless if <see cref="Failure"/> is set.</summary>
     internal ExchangeEnd End { get; set; }

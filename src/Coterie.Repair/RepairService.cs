@@ -32,6 +32,10 @@ public sealed class RepairService : BackgroundLoop
     private readonly long _started;
     private readonly TrackedLock _lock = new();
     private readonly List<Task> _runs = [];
+
+    /// <summary>The keys of the targets that runs are comparing. A background exchange of one would make the run's fail.</summary>
+    private readonly List<string> _inRuns = [];
+
     private bool _isDisposed;
 
     // Changed only by the background loop.
@@ -135,7 +139,10 @@ public sealed class RepairService : BackgroundLoop
             }
 
             var part = new RepairPart(target.Table.Keyspace, target.Table.Name, target.Peer, new ExchangeFigures());
-            var task = CompareAsync(target, part, dryRun: false, kind.IsAwaited ? null : ShareOfRate, AwaitsHints(kind));
+            part.Failure = IsInRun(target) ? "A run is comparing these replicas." : null;
+            var task = part.Failure is not null
+                ? Task.CompletedTask
+                : CompareAsync(target, part, run: null, kind.IsAwaited ? null : ShareOfRate, AwaitsHints(kind));
             _running.Add(new Comparison(target, kind, kind.IsAwaited ? null : MarksOf(target, marks), part, task));
             _ = SignalAfterAsync(task);
 
@@ -156,6 +163,14 @@ public sealed class RepairService : BackgroundLoop
         }
 
         await RecordEndedAsync();
+    }
+
+    private bool IsInRun(RepairTarget target)
+    {
+        using (_lock.Enter())
+        {
+            return _inRuns.Contains(target.Key);
+        }
     }
 
     private bool AwaitsHints(TargetClass kind)
@@ -299,6 +314,11 @@ public sealed class RepairService : BackgroundLoop
             ForgetAllBut(targets);
             targets = targets.FindAll(target => !target.IsAlone && !target.IsRelay && run.Covers(target.Table));
             var groups = (_parts.Groups?.Driven() ?? []).ConvertAll(one => one with { Tables = one.Tables.FindAll(run.Covers) });
+            if (run.IsHandover)
+            {
+                (targets, groups) = (RepairTarget.AllOf(_parts.Cluster.Self, _parts.Cluster.Metadata.Current, _parts.Cluster.Maps), []);
+            }
+
             run.PartsTotal = targets.Count + groups.Sum(static one => one.Tables.Count * (one.Group.Nodes.Length - 1));
             foreach (var target in targets)
             {
@@ -327,19 +347,28 @@ public sealed class RepairService : BackgroundLoop
 
     private async Task CompareAsync(RepairRun run, RepairTarget target)
     {
-        var part = new RepairPart(target.Table.Keyspace, target.Table.Name, target.Peer, new ExchangeFigures());
+        var part = new RepairPart(target.Table.Keyspace, target.Table.Name, target.Peer, new ExchangeFigures())
+        {
+            TableRanges = target.TableRanges,
+        };
         var started = _parts.Cluster.Time.GetTimestamp();
         run.Add(part);
+        using (_lock.Enter())
+        {
+            _inRuns.Add(target.Key);
+        }
+
         for (var attempt = 1; ; attempt++)
         {
-            await CompareAsync(target, part, run.DryRun, rowsPerSecond: null, awaitsHints: false);
+            await CompareAsync(target, part, run, rowsPerSecond: null, awaitsHints: false);
             if (part.Failure is not null && !IsStored(target.Table.StorageId))
             {
                 // The table was discarded since the run began, so there is nothing left to repair.
                 part.Failure = null;
             }
 
-            if (part.Failure is null || attempt == AttemptsMax || !_parts.Cluster.Liveness.IsAlive(target.Peer))
+            if (part.Failure is null || attempt == AttemptsMax || !_parts.Cluster.Liveness.IsAlive(target.Peer)
+                || (run.IsHandover && !IsCurrent(target)))
             {
                 break;
             }
@@ -347,12 +376,19 @@ public sealed class RepairService : BackgroundLoop
             await Task.Delay(Tick, _parts.Cluster.Time, Stopping);
         }
 
+        using (_lock.Enter())
+        {
+            _inRuns.Remove(target.Key);
+        }
+
         part.Elapsed = _parts.Cluster.Time.GetElapsedTime(started);
         part.IsDone = true;
     }
 
-    private async Task CompareAsync(RepairTarget target, RepairPart part, bool dryRun, Func<double>? rowsPerSecond, bool awaitsHints)
+    /// <param name="run">Null for a background comparison.</param>
+    private async Task CompareAsync(RepairTarget target, RepairPart part, RepairRun? run, Func<double>? rowsPerSecond, bool awaitsHints)
     {
+        var dryRun = run is { DryRun: true };
         var began = _parts.Cluster.Time.GetUtcNow();
         var figures = part.Figures;
         var before = new ExchangeFigures();
@@ -373,6 +409,7 @@ public sealed class RepairService : BackgroundLoop
                 Overlap = _parts.Cluster.Distances.Overlap(_parts.Cluster.Self, target.Peer),
                 Permits = _pages,
                 AwaitsHints = awaitsHints,
+                IsHandover = run is { IsHandover: true },
             };
             var ring = _parts.Cluster.Metadata.Current.Ring;
             var pace = new Pace(_parts.Cluster.Time, figures, rowsPerSecond, () => ReferenceEquals(ring, _parts.Cluster.Metadata.Current.Ring) || IsCurrent(target), Stopping);

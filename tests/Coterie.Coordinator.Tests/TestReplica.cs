@@ -4,6 +4,7 @@ using Coterie.Cluster.Transport;
 using Coterie.Model.Ids;
 using Coterie.Model.Rows;
 using Coterie.Replica;
+using Coterie.Replica.Completeness;
 using Coterie.Replica.Deletes;
 using Coterie.Replica.Hints;
 using Coterie.Replica.Indexes;
@@ -44,7 +45,7 @@ internal sealed class TestReplica : IReplyChannel, IStorageWriter
         var outliers = new PartitionOutliers(new OutlierOptions(), tables, TimeProviderOfTests, NullLogger<PartitionOutliers>.Instance);
         Context = new ReplicaContext(tables, horizons.Index, outliers, counters, TimeProviderOfTests);
         Guards = new ReadGuards(
-            new ClosedGroups(new GroupTables(new Late(metadata), new ReplicaMaps(new Late(metadata), "a"))),
+            new RangeStates(self, new ReplicaMaps(new Late(metadata), "a"), tables, horizons.Index, new MemberStates()),
             new IndexMaintainer(Engine, this, tables, new IndexWrites(Engine, tables), TimeProviderOfTests, new IndexOptions(), NullLogger<IndexMaintainer>.Instance),
             new PendingProposals(TimeProviderOfTests));
         _mutations = new MutationHandler(Context, this, stamps, NullLogger<MutationHandler>.Instance);

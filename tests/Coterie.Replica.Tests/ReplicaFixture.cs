@@ -16,13 +16,13 @@ using Coterie.Model.Schema;
 using Coterie.Model.Time;
 using Coterie.Model.Types;
 using Coterie.Model.Wire;
+using Coterie.Replica.Completeness;
 using Coterie.Replica.Deletes;
 using Coterie.Replica.Indexes;
 using Coterie.Replica.Local;
 using Coterie.Replica.Mutations;
 using Coterie.Replica.Outliers;
 using Coterie.Replica.Paxos;
-using Coterie.Replica.RaftGroups;
 using Coterie.Replica.Reads;
 using Coterie.Storage;
 using Coterie.Storage.Cache;
@@ -66,7 +66,7 @@ internal sealed class ReplicaFixture : IMetadataView, IReplyChannel, IStorageWri
         var outliers = new PartitionOutliers(new OutlierOptions(), tables, Time, NullLogger<PartitionOutliers>.Instance);
         Context = new ReplicaContext(tables, Horizons.Index, outliers, Counters, Time);
         Guards = new ReadGuards(
-            new ClosedGroups(new GroupTables(this, new ReplicaMaps(this, "dc1"))),
+            RangesOf(Horizons),
             new IndexMaintainer(Engine, this, tables, new IndexWrites(Engine, tables), Time, new IndexOptions(), NullLogger<IndexMaintainer>.Instance),
             new PendingProposals(Time));
         _mutations = new MutationHandler(Context, this, Stamps, NullLogger<MutationHandler>.Instance);
@@ -95,6 +95,8 @@ internal sealed class ReplicaFixture : IMetadataView, IReplyChannel, IStorageWri
 
     public Horizons Horizons { get; }
 
+    public RangeStates Ranges => Guards.Ranges;
+
     public ClockStamps Stamps { get; }
 
     public ReplicaCounters Counters { get; } = new();
@@ -116,7 +118,7 @@ internal sealed class ReplicaFixture : IMetadataView, IReplyChannel, IStorageWri
 
     public bool Hold { get; set; }
 
-    /// <summary>If true, the table has three replicas and this node is the first. Otherwise the cluster has no nodes.</summary>
+    /// <summary>If true, the table has three replicas and this node is the first. Otherwise this node is the only one.</summary>
     public bool IsBootstrapped
     {
         get;
@@ -181,6 +183,9 @@ internal sealed class ReplicaFixture : IMetadataView, IReplyChannel, IStorageWri
 
     /// <summary>The horizons that a restarted node loads from the same store.</summary>
     public Horizons Restarted() => new(Self, Engine, this, this, new ReplicaMaps(this, "dc1"), Time, new HorizonsOptions());
+
+    /// <summary>The states of the ranges by these horizons.</summary>
+    public RangeStates RangesOf(Horizons horizons) => new(Self, new ReplicaMaps(this, "dc1"), new LiveTables(this), horizons.Index, new());
 
     public static byte[] Key(string key) => Encoding.UTF8.GetBytes(key);
 
@@ -352,8 +357,8 @@ internal sealed class ReplicaFixture : IMetadataView, IReplyChannel, IStorageWri
         var keyspace = new KeyspaceSchema("ks", new SimpleStrategy(3));
         return ClusterMetadata.Empty with
         {
-            Nodes = !IsBootstrapped ? ClusterMetadata.Empty.Nodes : ClusterMetadata.Empty.Nodes.AddRange(
-                new[] { Self, Second, Third }.Select((id, i) => KeyValuePair.Create(id, NodeOf(id, i)))),
+            Nodes = ClusterMetadata.Empty.Nodes.AddRange(
+                new[] { Self, Second, Third }.Take(IsBootstrapped ? 3 : 1).Select((id, i) => KeyValuePair.Create(id, NodeOf(id, i)))),
             NextStorageId = storageId.Value + 1,
             Keyspaces = ClusterMetadata.Empty.Keyspaces.Add("ks", keyspace with { Tables = keyspace.Tables.Add("t", table) }),
         };

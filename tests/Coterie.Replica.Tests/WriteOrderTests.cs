@@ -3,6 +3,7 @@ using Coterie.Replica.Deletes;
 using Coterie.Replica.Local;
 using Coterie.Storage.Memory;
 using Coterie.Storage.Writer;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Coterie.Replica.Tests;
 
@@ -11,7 +12,7 @@ public sealed class WriteOrderTests
     [Fact]
     public async Task The_clock_ceiling_goes_before_queued_rows_and_a_barrier_does_not()
     {
-        await using var engine = new MemoryEngine(new MemoryDisk(), TimeProvider.System, static () => TimeSpan.Zero, RowMerge.Merge);
+        await using var engine = new MemoryEngine(new MemoryDisk(), new FakeTimeProvider(), static () => TimeSpan.Zero, RowMerge.Merge);
         var writer = new RecordingWriter();
 
         await new LocalState(engine, writer).SetClockCeilingAsync(ceiling: 1, storeCount: 1);

@@ -61,6 +61,25 @@ def test_refilling_a_lost_disk(site, page):
     assert shop.ids_of_sole_survivor(two, [one]) == ORDERS
 
 
+@pytest.mark.follows("guide/repair/lost-rows.md")
+def test_accepting_the_loss_of_the_only_copy(site, page):
+    one, _, three = site.cluster(3)
+    shop.create(one, copies="'dc1': 1", table="cart")
+    shop.lose([one], three)
+    shutil.rmtree(three.data)
+    three.begin()
+
+    page.says("`coterie status` names the tables and the nodes.")
+    until("status reports the loss", lambda: "some rows of shop.cart fail" in one.type("coterie status"))
+    assert not one.tries("coterie cql -e 'SELECT id FROM shop.cart'")
+    assert "- the rows of shop.cart that were only on" in one.type(page.step("coterie accept-loss") + " --yes")
+
+    until("the table is served", lambda: one.tries("coterie cql -e 'SELECT id FROM shop.cart'"))
+    assert shop.ids(one, "shop.cart", "ONE") < ORDERS
+    shop.insert(one, ORDERS, "shop.cart", "ONE")
+    assert shop.ids(one, "shop.cart", "ONE") == ORDERS
+
+
 @pytest.mark.follows("guide/repair/most-disks.md")
 def test_recovering_from_two_lost_disks_of_three(site, page):
     one, two, three = site.cluster(3)

@@ -7,6 +7,8 @@ tests:
       - { series: 'coterie_sick{instance="a", cause="wrong clock"}', values: 0 0 0 }
       # Too short for an alert.
       - { series: 'coterie_sick{instance="b", cause="bad network"}', values: 0 0 1 }
+      - { series: 'coterie_tables_with_lost_rows{instance="a"}', values: 0 2 2 }
+      - { series: 'coterie_tables_missing_writes{instance="a"}', values: 0 1 1 }
       - { series: 'coterie_floors_ahead{instance="a"}', values: 0 0 0 }
       - { series: 'coterie_floors_ahead{instance="b"}', values: 0 3 3 }
     alert_rule_test:
@@ -18,6 +20,22 @@ tests:
               summary: "a is sick: slow disk"
               description: "The other nodes keep working. Mend it before a second node fails; its log has the figures."
               runbook: docs/guide/troubleshooting.md#sick-nodes
+      - alertname: CoterieRowsLost
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: { severity: page, instance: a }
+            exp_annotations:
+              summary: "2 tables have rows of which all copies were lost"
+              description: "Their reads and writes fail. Put the lost disk back, or run: coterie accept-loss"
+              runbook: docs/guide/troubleshooting.md#rows-lost
+      - alertname: CoterieWritesMayBeLost
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: { severity: ticket, instance: a }
+            exp_annotations:
+              summary: "1 tables may lack acknowledged writes"
+              description: "A quorum of their copies was lost at once. Check them, then run: coterie accept-loss"
+              runbook: docs/guide/troubleshooting.md#writes-may-be-lost
       - alertname: CoterieFloorsAhead
         eval_time: 2m
         exp_alerts:

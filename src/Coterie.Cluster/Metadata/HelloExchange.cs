@@ -1,5 +1,6 @@
 using System.Net;
 using Coterie.Cluster.Transport;
+using Coterie.Model.Formats;
 using Coterie.Model.Metadata;
 using Coterie.Model.Wire;
 using Microsoft.Extensions.Logging;
@@ -83,6 +84,9 @@ public sealed class HelloExchange(
 
         byte[] Encode(NodeInfo node) => (own with { Node = node with { Id = former ?? node.Id } }).ToBytes();
     }
+
+    /// <summary>The highest format level that a connected peer's cluster has; null if no peer is connected.</summary>
+    public FormatLevel? ClusterLevel() => messenger.Peers().Select(static peer => peer.Speaks).MaxBy(static level => level?.Number);
 
     /// <summary>The latest timeline among the nodes that have answered. A recorded one goes before one that is pending.</summary>
     internal Timeline? LatestTimeline(List<(IPEndPoint Address, HelloMessage Hello)> answers) => answers

@@ -112,6 +112,9 @@ public sealed class MetadataService : IMetadataView, IMetadataChanger, IEpochGat
     /// <summary>Raised when the node must be stopped: consensus is violated, the format is unreadable, or it was replaced.</summary>
     public event Action<Exception>? Broken;
 
+    /// <summary>Raised when <see cref="HasRecoveredVotes"/> has become true.</summary>
+    public event Action? VotesRecovered;
+
     public ValueTask CatchUpAsync(NodeId from, Epoch target) =>
         _log.Current.Epoch >= target ? ValueTask.CompletedTask : _catchUp.ToAsync(from, target);
 
@@ -306,6 +309,7 @@ public sealed class MetadataService : IMetadataView, IMetadataChanger, IEpochGat
                 {
                     HasFencedPredecessor = until > 0 && Current.Nodes.GetValueOrDefault(_self.Id)?.ReplacedAt.Value == until;
                     await ResolveAsync(until);
+                    VotesRecovered?.Invoke();
                     _logger.Recalled(until);
                     StopIfReplaced();
                 }

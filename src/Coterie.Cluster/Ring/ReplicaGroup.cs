@@ -22,6 +22,9 @@ public sealed record ReplicaGroup(ImmutableArray<NodeId> Nodes, ImmutableArray<T
     /// <summary>The nodes that are ceasing to be replicas of the ranges.</summary>
     public ImmutableArray<NodeId> Leaving { get; init; } = [];
 
+    /// <summary>The replicas without those that are only becoming one.</summary>
+    public ImmutableArray<NodeId> Present => Nodes.RemoveRange(Joining);
+
     /// <summary>The replicas that are permanently lost.</summary>
     public ImmutableArray<NodeId> Gone { get; init; } = [];
 
@@ -48,6 +51,22 @@ public sealed record ReplicaGroup(ImmutableArray<NodeId> Nodes, ImmutableArray<T
     private bool LosesCopies => Joining.Length < Leaving.Length || LocalMoves.Any(static move => move.LosesCopies);
 
     public bool Contains(NodeId node) => Nodes.Contains(node);
+
+    public bool Contains(Token token) => Ranges.Any(range => range.Contains(token));
+
+    /// <summary>Whether the ranges include any token above <paramref name="after"/> and up to <paramref name="end"/>.</summary>
+    public bool Overlaps(Token after, Token end)
+    {
+        foreach (var range in Ranges)
+        {
+            if (range.Start.Value < end.Value && range.End.Value > after.Value)
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
 
     /// <inheritdoc cref="RangeReplicas.IsBlockedBy"/>
     public bool IsBlockedBy(ImmutableSortedSet<NodeId> absent, ImmutableSortedSet<NodeId> gone) =>

@@ -220,7 +220,10 @@ public sealed class Messenger : IMessenger, IPeerLinks, IAsyncDisposable
                 link.Failures,
                 connected ? session!.Theirs.Reads : null,
                 connected && session!.Theirs.HoldsFormatLevel,
-                link.Failure));
+                link.Failure)
+            {
+                Speaks = connected ? session!.Theirs.Speaks : null,
+            });
         }
 
         return snapshots;

@@ -19,4 +19,8 @@ public sealed record PeerSnapshot(
     int FailedAttempts,
     FormatLevel? Reads = null,
     bool HoldsFormatLevel = false,
-    ConnectFailure? Failure = null);
+    ConnectFailure? Failure = null)
+{
+    /// <summary>The format level of the peer's cluster at the handshake; null while not connected.</summary>
+    public FormatLevel? Speaks { get; init; }
+}

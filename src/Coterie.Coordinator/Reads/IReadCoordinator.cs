@@ -1,3 +1,4 @@
+using Coterie.Cluster.Ring;
 using Coterie.Model.Consistency;
 using Coterie.Model.Reads;
 using Coterie.Model.Schema;
@@ -40,6 +41,9 @@ public readonly record struct ReadRequest(
     /// Dead rows do not count toward the limits; <see cref="ReadCommand.EndsAfterOnePage"/> bounds them.
     /// </summary>
     public bool WithDeletions { get; init; }
+
+    public bool Needs(ReplicaGroup group) =>
+        Command.PartitionKey is null ? group.Overlaps(Command.Token, Command.EndToken) : group.Contains(Command.Token);
 
     public ReadRequest In(TableSchema table) => this with { Table = table, Command = Command.In(table.StorageId) };
 }

@@ -2,13 +2,22 @@ using System.Runtime.CompilerServices;
 using Coterie.Cluster;
 using Coterie.Coordinator.Reads;
 using Coterie.Coordinator.Writes;
+using Coterie.Model.Metadata.Losses;
 using Coterie.Model.Reads;
 
 namespace Coterie.Coordinator.Routing;
 
-/// <summary>Chooses the coordinator for each request, and retries the request if its range has moved or its table was truncated.</summary>
+/// <summary>
+/// Chooses the coordinator for each request, and retries the request if its range has moved or its table was truncated. It refuses a
+/// request for a range of which all copies were lost.
+/// </summary>
 public sealed record RequestRouter : IReadCoordinator, IWriteCoordinator, IConditionalWriteCoordinator
 {
+    private static readonly RequestOutcome NoCopy = new(RequestResult.Unavailable, Required: 1, 0, 0, false) { IsRangeLost = true };
+    private static readonly ReadOutcome NoRead = new(NoCopy, [], Exhausted: false, null);
+    private static readonly WriteOutcome NoWrite = new(NoCopy, null);
+    private static readonly ConditionalOutcome NoConditionalWrite = new(NoCopy, IsApplied: false, []);
+
     private readonly ClusterContext _cluster;
     private readonly IReadCoordinator _leaderlessReads;
     private readonly Func<ReadRequest, ValueTask<ReadOutcome>> _read;
@@ -33,14 +42,34 @@ public sealed record RequestRouter : IReadCoordinator, IWriteCoordinator, ICondi
 
     public Coordinators All => new(this, this, this);
 
-    public ValueTask<ReadOutcome> ReadAsync(ReadRequest request) => SendAsync(request, _read);
+    public ValueTask<ReadOutcome> ReadAsync(ReadRequest request) => NeedsLostRange(request) ? new(NoRead) : SendAsync(request, _read);
 
     public ValueTask<ReadOutcome?[]> TryReadManyAsync(ReadRequest request, IReadOnlyList<ReadCommand> commands) =>
         request.Keyspace.IsLeaderBased || request.IsSerial ? new([]) : _leaderlessReads.TryReadManyAsync(request, commands);
 
-    public ValueTask<WriteOutcome> WriteAsync(WriteRequest request) => SendAsync(request, _write);
+    public ValueTask<WriteOutcome> WriteAsync(WriteRequest request) => NeedsLostRange(request) ? new(NoWrite) : SendAsync(request, _write);
 
-    public ValueTask<ConditionalOutcome> WriteAsync(ConditionalRequest request) => SendAsync(request, _writeIf);
+    public ValueTask<ConditionalOutcome> WriteAsync(ConditionalRequest request) =>
+        NeedsLostRange(request) ? new(NoConditionalWrite) : SendAsync(request, _writeIf);
+
+    /// <summary>The replicas refuse such a request themselves, so this check may use metadata that is not the latest.</summary>
+    private bool NeedsLostRange<TRequest>(in TRequest request)
+        where TRequest : struct, IRequest<TRequest>
+    {
+        foreach (var loss in _cluster.Metadata.Current.Losses)
+        {
+            if (loss.Kind == LossKind.AllCopies && loss.Tables.Contains(request.Table.StorageId.Value) && NeedsRangeOf(loss, request))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    private bool NeedsRangeOf<TRequest>(RangeLoss loss, TRequest request)
+        where TRequest : struct, IRequest<TRequest> =>
+        _cluster.Maps.For(request.Table.Keyspace)?.Groups.Any(group => loss.Nodes.IsSupersetOf(group.Present) && request.Needs(group)) == true;
 
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private async ValueTask<TOutcome> SendAsync<TRequest, TOutcome>(TRequest request, Func<TRequest, ValueTask<TOutcome>> send)
@@ -67,7 +96,8 @@ public sealed record RequestRouter : IReadCoordinator, IWriteCoordinator, ICondi
 
             if (!mayRetry || await _cluster.FindTruncatedAsync(request.Table, outcome.Outcome.Result) is not { } table)
             {
-                return outcome;
+                var isLost = !outcome.Outcome.IsSuccess && NeedsLostRange(request);
+                return isLost ? outcome with { Outcome = outcome.Outcome with { IsRangeLost = true } } : outcome;
             }
 
             (request, began) = (request.In(table), _cluster.Time.GetTimestamp());

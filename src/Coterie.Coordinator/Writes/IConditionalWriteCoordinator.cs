@@ -1,3 +1,4 @@
+using Coterie.Cluster.Ring;
 using Coterie.Model.Consistency;
 using Coterie.Model.Mutations;
 using Coterie.Model.Reads;
@@ -40,6 +41,8 @@ public readonly record struct ConditionalRequest(
     /// be applied.
     /// </summary>
     public Func<Task>? BeforeWrite { get; init; }
+
+    public bool Needs(ReplicaGroup group) => group.Contains(Read.Token);
 
     public ConditionalRequest In(TableSchema table)
     {

@@ -1,3 +1,4 @@
+using Coterie.Cluster.Ring;
 using Coterie.Model.Consistency;
 using Coterie.Model.Mutations;
 using Coterie.Model.Schema;
@@ -45,6 +46,8 @@ public readonly record struct WriteRequest(
 
     /// <summary>Whether replicas that miss the write get no hints, because its sender repeats it until it succeeds.</summary>
     public bool LeavesNoHints { get; init; }
+
+    public bool Needs(ReplicaGroup group) => group.Contains(Token);
 
     public WriteRequest In(TableSchema table) => this with { Table = table, Mutation = MutationWriter.In(table.StorageId, Mutation.Span) };
 }

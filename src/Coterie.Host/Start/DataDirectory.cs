@@ -249,6 +249,14 @@ internal sealed class DataDirectory : IDisposable
     /// <exception cref="IOException">The store cannot be moved.</exception>
     public string SetOldStoreAside(DateTimeOffset now) => SetStoreAside(OldInfix, now);
 
+    /// <summary>Moves a copy of the store to where an old store is set aside.</summary>
+    /// <exception cref="IOException">The copy cannot be moved.</exception>
+    public void KeepAsOldStore(string copy, DateTimeOffset now)
+    {
+        Directory.Move(copy, AsidePath(OldInfix, now));
+        DurableFile.Sync(_path);
+    }
+
     public void Dispose()
     {
         File.Delete(PidPath);
@@ -257,9 +265,12 @@ internal sealed class DataDirectory : IDisposable
 
     private bool HasSetAside(string infix) => Directory.EnumerateDirectories(_path, StoreName + infix + "*").Any();
 
+    private string AsidePath(string infix, DateTimeOffset now) =>
+        StorePath + infix + now.UtcDateTime.ToString(AsideTime, CultureInfo.InvariantCulture);
+
     private string SetStoreAside(string infix, DateTimeOffset now)
     {
-        var aside = StorePath + infix + now.UtcDateTime.ToString(AsideTime, CultureInfo.InvariantCulture);
+        var aside = AsidePath(infix, now);
         Directory.Move(StorePath, aside);
         Directory.CreateDirectory(StorePath);
         DurableFile.Sync(_path);

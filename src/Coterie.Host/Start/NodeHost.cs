@@ -3,6 +3,7 @@ using Coterie.Cluster.Metadata;
 using Coterie.Cluster.Metadata.View;
 using Coterie.Host.Configuration;
 using Coterie.Model.Pooling;
+using Coterie.Replica.Damage;
 using Coterie.Replica.Stores;
 using Coterie.Storage;
 using Coterie.Storage.Rocks;
@@ -105,55 +106,73 @@ public static partial class NodeHost
     /// </summary>
     public static int Check(NodeArguments arguments) => new StartCheck(arguments).Report();
 
-    /// <summary>Runs the node, and restarts it with an empty store each time its store is set aside.</summary>
+    /// <summary>Runs the node, and starts it again after each failure that a new start mends.</summary>
     private static async Task<(int ExitCode, IReadOnlyList<string> LastLines)> RunAsync(
         HostOptions options, DataDirectory directory, ILoggerFactory logging, ConsoleBeside console, CancellationToken stop)
     {
         var log = logging.CreateLogger("Coterie.Host");
-        while (true)
+        StorageCorruptException? compactionDamage = null;
+        while (await RunOnceAsync(options, directory, logging, console, compactionDamage, stop) is { } failure)
         {
-            var (failure, isReplaceable) = await RunOnceAsync(options, directory, logging, log, console, stop);
-            if (failure is null)
-            {
-                LogStopped(log);
-                return (ExitCodes.Success, []);
-            }
-
-            if (!MayStartAgain(failure, isReplaceable, options, directory)
-                || (DamageIn(failure) is { } damage && !TrySetAside(directory, damage, log)))
+            if (!MayStartAgain(failure, compactionDamage, options, directory, log))
             {
                 return Describe(failure);
             }
+
+            if (failure is StorageFailedException { InnerException: StorageCorruptException met })
+            {
+                LogNoCompactions(log, met.Message);
+                compactionDamage = met;
+            }
+            else if (DamageIn(failure) is { } damage)
+            {
+                if (!TrySetAside(directory, damage, log))
+                {
+                    return Describe(damage);
+                }
+
+                compactionDamage = null;
+            }
         }
+
+        LogStopped(log);
+        return (ExitCodes.Success, []);
     }
 
     /// <summary>Whether the node may start again within this process. A damaged store must be set aside first, which can fail.</summary>
-    private static bool MayStartAgain(Exception failure, bool isReplaceable, HostOptions options, DataDirectory directory) => failure switch
+    private static bool MayStartAgain(
+        Exception failure, StorageCorruptException? compactionDamage, HostOptions options, DataDirectory directory, ILogger log) => failure switch
     {
         // The node has just found that it was removed while it was down. One of several exits instead, because its neighbours may
         // have been removed too: its next start chooses anew which of them to join beside.
         BootstrapException => options.Nodes == 1 && directory.MayRejoin(options.RejoinToken),
 
         // After the first two, the node has set its store aside itself if it had to. After the third, it keeps its store.
-        SecondClusterException or OldStoreException or TimelineChangedException => true,
-        _ => isReplaceable && DamageIn(failure) is not null,
+        SecondClusterException or OldStoreException or RestartException or DamagedStoreException => true,
+
+        // A compaction has met damage. The store can still be read, and takes writes again without compactions.
+        StorageFailedException { InnerException: StorageCorruptException } => compactionDamage is null,
+
+        // The node cannot start on its store, so only the file of known peers tells whether others can refill it.
+        StorageCorruptException => new KnownPeers(directory.PeersPath, options, log).Options().HasOthers,
+        _ => false,
     };
 
-    /// <returns>The failure (null after a stop request), and whether the store's data can be recovered from other nodes.</returns>
-    private static async Task<(Exception? Failure, bool IsReplaceable)> RunOnceAsync(
-        HostOptions options, DataDirectory directory, ILoggerFactory logging, ILogger log, ConsoleBeside console, CancellationToken stop)
+    /// <returns>The failure; null after a stop request.</returns>
+    private static async Task<Exception?> RunOnceAsync(
+        HostOptions options, DataDirectory directory, ILoggerFactory logging, ConsoleBeside console,
+        StorageCorruptException? compactionDamage, CancellationToken stop)
     {
+        var log = logging.CreateLogger("Coterie.Host");
         try
         {
-            await using var node = await RunningNode.StartAsync(options, directory, logging, stop, isService: true, giveUp: ExitStuck);
+            await using var node = await RunningNode.StartAsync(
+                options, directory, logging, stop, isService: true, giveUp: ExitStuck, compactionDamage: compactionDamage);
             LogReady(log, options.CqlAddress, options.PeerAddress, options.AdminAddress);
             await console.StartAsync(stop);
             var failure = await node.UntilStoppedAsync(stop);
-
-            // UntilStoppedAsync returns a corruption error only once the other nodes have all of this node's data.
-            var isReplaceable = failure is StorageCorruptException || node.OthersHaveAll;
             LogStopping(log);
-            if (failure is null || !MayStartAgain(failure, isReplaceable, options, directory))
+            if (failure is null || !MayStartAgain(failure, compactionDamage, options, directory, log))
             {
                 ServiceManager.Stopping();
             }
@@ -165,24 +184,23 @@ public static partial class NodeHost
                 directory.NoteLeft();
             }
 
-            return (failure, isReplaceable);
+            return failure;
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
         {
-            return (null, false);
+            return null;
         }
         catch (LeftClusterException left)
         {
             // The node was removed from the cluster while it was down. It did not start, so report a failure.
             directory.NoteLeft();
-            return (new BootstrapException([left.Message]), false);
+            return new BootstrapException([left.Message]);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or StorageFailedException or StorageCorruptException or StorageFullException
             or StorageTooNewException or UnreadableFormatException or BootstrapException or SecondClusterException or ReplacedStoreException
-            or OldStoreException or TimelineChangedException or MalformedDataException or BrokenInvariantException)
+            or OldStoreException or RestartException or MalformedDataException or BrokenInvariantException)
         {
-            // The node did not start, so replacing its store interrupts nothing. The store is unavailable, so ask KnownPeers if other nodes exist.
-            return (e, new KnownPeers(directory.PeersPath, options, log).Options().HasOthers);
+            return e;
         }
     }
 
@@ -277,6 +295,9 @@ public static partial class NodeHost
 
     [LoggerMessage(Level = LogLevel.Error, Message = "The store is damaged: {Reason}. It cannot be set aside, so this node stays down: {Problem}")]
     private static partial void LogNotSetAside(ILogger log, string reason, string problem);
+
+    [LoggerMessage(Level = LogLevel.Error, Message = "A compaction has met damage: {Reason}. This node starts again without compactions")]
+    private static partial void LogNoCompactions(ILogger log, string reason);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "The configuration is probably not what you meant: {Doubt}")]
     private static partial void LogDoubt(ILogger log, string doubt);

@@ -36,8 +36,6 @@ namespace Coterie.Host.Start;
 /// <summary>Builds and runs a node and its admin server. This is the only place that wires in the real clock, randomness, sockets and RocksDB.</summary>
 internal sealed partial class RunningNode : IAsyncDisposable
 {
-    private static readonly TimeSpan ReplaceablePoll = TimeSpan.FromSeconds(1);
-
     /// <summary>How long a node whose join was called off still answers at its admin address, which <c>coterie leave</c> polls.</summary>
     private static readonly TimeSpan AfterCancelledJoin = TimeSpan.FromSeconds(5);
 
@@ -46,7 +44,6 @@ internal sealed partial class RunningNode : IAsyncDisposable
     private readonly AuditFile? _audit;
     private readonly SocketNetwork _network;
     private readonly IStorageEngine _engine;
-    private readonly Task<StorageCorruptException> _damaged;
     private readonly PeerCable? _peerFaults;
     private readonly Cable? _clientFaults;
     private readonly CoterieNode _node;
@@ -70,7 +67,9 @@ internal sealed partial class RunningNode : IAsyncDisposable
     private readonly ILogger _log;
     private ServiceStatusLine? _statusLine;
 
-    private RunningNode(HostOptions options, DataDirectory directory, ILoggerFactory logging, TestRig? rig, Action<string>? giveUp)
+    private RunningNode(
+        HostOptions options, DataDirectory directory, ILoggerFactory logging, TestRig? rig, Action<string>? giveUp,
+        StorageCorruptException? compactionDamage)
     {
         var descriptors = DescriptorBudget.Of(
             DescriptorBudget.SystemLimit() - SocketNetwork.DescriptorsOf(options.Cores), servesDynamo: options.Dynamo is not null);
@@ -97,6 +96,7 @@ internal sealed partial class RunningNode : IAsyncDisposable
             {
                 Path = directory.StorePath,
                 MayHaveLostTail = mayHaveLostWrites,
+                CompactionDamage = compactionDamage,
                 BlockCacheBytes = options.BlockCacheBytes,
                 OpenFilesMax = descriptors.OpenTables,
                 Cores = options.Cores,
@@ -106,7 +106,6 @@ internal sealed partial class RunningNode : IAsyncDisposable
             RowMerge.Merge,
             logging.CreateLogger<RocksEngine>());
         _engine = files as IStorageEngine ?? new MemoryEngine(rig!.Disk!, time, static () => TimeSpan.Zero, RowMerge.Merge);
-        _damaged = files?.Damaged ?? new TaskCompletionSource<StorageCorruptException>().Task;
         _network = new SocketNetwork(logging, time, descriptors.CqlConnections + descriptors.IncomingPeers, loops: options.Cores);
         _audit = options.AuditFile is { } auditFile ? new AuditFile(auditFile, time, logging.CreateLogger<AuditFile>()) : null;
         var audit = _audit as IAuditLog ?? NoAudit.Instance;
@@ -143,6 +142,8 @@ internal sealed partial class RunningNode : IAsyncDisposable
             Random = new Random(),
             Logging = logging,
             MayHaveLostWrites = mayHaveLostWrites,
+            Damage = () => files?.Damaged is { IsCompletedSuccessfully: true, Result: var damage } ? damage : null,
+            CopyStoreAside = () => files is null ? Task.CompletedTask : CopyAsideAsync(files),
             RaiseFormat = files is null ? null : (level, from) => files.RaiseFormatAfterSnapshotAsync(level, from).AsTask(),
             SnapshotMark = SnapshotMark.In(directory.StorePath),
             RemoveSnapshotMark = () => SnapshotMark.Remove(directory.StorePath),
@@ -242,11 +243,12 @@ internal sealed partial class RunningNode : IAsyncDisposable
     /// <summary>Starts the node. Completes when it serves clients; the admin address responds from the beginning.</summary>
     /// <param name="isService">Whether the node reports to the <see cref="ServiceManager"/> of the process.</param>
     /// <param name="giveUp">Terminates the process if the node is stuck. Null if the node does not own the process.</param>
+    /// <param name="compactionDamage">See <see cref="RocksOptions.CompactionDamage"/>.</param>
     public static async Task<RunningNode> StartAsync(
         HostOptions options, DataDirectory directory, ILoggerFactory logging, CancellationToken stop, bool isService = false,
-        TestRig? rig = null, Action<string>? giveUp = null)
+        TestRig? rig = null, Action<string>? giveUp = null, StorageCorruptException? compactionDamage = null)
     {
-        var (running, wasMember) = (new RunningNode(options, directory, logging, rig, giveUp), directory.HasBeenMember);
+        var (running, wasMember) = (new RunningNode(options, directory, logging, rig, giveUp, compactionDamage), directory.HasBeenMember);
         try
         {
             await running._admin.StartAsync(stop);
@@ -288,7 +290,7 @@ internal sealed partial class RunningNode : IAsyncDisposable
                 {
                     IsCompletedSuccessfully: true,
                     Result: UnreadableFormatException or LeftClusterException or SecondClusterException or ReplacedStoreException
-                        or OldStoreException or TimelineChangedException,
+                        or OldStoreException or RestartException or StorageFailedException { InnerException: StorageCorruptException },
                 })
             {
                 // The node stopped itself during startup. Throw that cause instead of the cancellation or timeout that followed.
@@ -298,11 +300,6 @@ internal sealed partial class RunningNode : IAsyncDisposable
             throw;
         }
     }
-
-    /// <summary>True if all other nodes are alive and together hold all of this node's data.</summary>
-    public bool OthersHaveAll => _node.Metadata.Nodes.Count > 1
-        && _node.Liveness is { } liveness && _node.Metadata.Nodes.Keys.All(liveness.IsAlive)
-        && _node.Deletes is { Index.OthersHaveAll: true };
 
     /// <summary>Whether this node considers the node at the given peer address alive.</summary>
     public bool IsAlive(IPEndPoint peer) =>
@@ -326,19 +323,11 @@ internal sealed partial class RunningNode : IAsyncDisposable
     /// <summary>Aborts all connections permanently. Afterwards the node can only be stopped.</summary>
     public void BreakConnections() => _network.Break();
 
-    /// <returns>
-    /// The failure, or null after a stop request. Corruption found by a read is returned only once the other nodes have all of this node's
-    /// data; until then, intact data is still served.
-    /// </returns>
+    /// <returns>The failure, or null after a stop request.</returns>
     public async Task<Exception?> UntilStoppedAsync(CancellationToken stop)
     {
-        using var ended = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        var stopped = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        await using var registration = stop.Register(stopped.SetResult);
-        var damaged = UntilReplaceableAsync(ended.Token);
-        await Task.WhenAny(stopped.Task, _node.Failed, damaged);
-        await ended.CancelAsync();
-        return _node.Failed.IsCompletedSuccessfully ? await _node.Failed : await damaged;
+        await Tasks.EndOf(_node.Failed.WaitAsync(stop));
+        return _node.Failed.IsCompletedSuccessfully ? await _node.Failed : null;
     }
 
     /// <summary>Stops accepting clients, answers in-flight requests and stores all accepted writes.</summary>
@@ -424,31 +413,11 @@ internal sealed partial class RunningNode : IAsyncDisposable
         }
     }
 
-    /// <returns>The corruption error, or null if the wait was cancelled first.</returns>
-    private async Task<StorageCorruptException?> UntilReplaceableAsync(CancellationToken cancellationToken)
+    private async Task CopyAsideAsync(RocksEngine files)
     {
-        try
-        {
-            var damage = await _damaged.WaitAsync(cancellationToken);
-            LogDamaged(damage.Message);
-            while (!OthersHaveAll)
-            {
-                await Task.Delay(ReplaceablePoll, _time, cancellationToken);
-            }
-
-            return damage;
-        }
-        catch (OperationCanceledException)
-        {
-            return null;
-        }
+        using var copy = await files.TemporarySnapshotAsync();
+        _directory.KeepAsOldStore(copy.Path, _time.GetUtcNow());
     }
-
-    [LoggerMessage(
-        Level = LogLevel.Error,
-        Message = "Stored data is damaged: {Reason}. The store will be set aside once all other nodes are alive and have all its data; "
-            + "until then, intact data is still served")]
-    private partial void LogDamaged(string reason);
 
     [LoggerMessage(
         Level = LogLevel.Warning,

@@ -43,14 +43,18 @@ internal static class FeedTransition
     /// Invalidates every cursor of a keyspace that may have lost acknowledged writes, since its shards would give numbers again that
     /// readers have passed. Streams have no breaks, so they are turned off.
     /// </summary>
-    public static ClusterMetadata AfterLoss(ClusterMetadata metadata, string name)
+    public static ClusterMetadata AfterLoss(ClusterMetadata metadata, string name) => AfterLoss(metadata, name, static _ => true);
+
+    /// <inheritdoc cref="AfterLoss(ClusterMetadata, string)"/>
+    /// <param name="isAffected">Selects the tables by name.</param>
+    public static ClusterMetadata AfterLoss(ClusterMetadata metadata, string name, Func<string, bool> isAffected)
     {
         if (!metadata.Keyspaces.TryGetValue(name, out var keyspace))
         {
             return metadata;
         }
 
-        var changed = keyspace.Tables.Values.Where(static table => !table.Feeds.IsEmpty)
+        var changed = keyspace.Tables.Values.Where(table => !table.Feeds.IsEmpty && isAffected(table.Name))
             .Select(static table => KeyValuePair.Create(table.Name, table.WithOptions(Interrupted(table.Options))));
         return metadata with { Keyspaces = metadata.Keyspaces.SetItem(name, keyspace with { Tables = keyspace.Tables.SetItems(changed) }) };
     }

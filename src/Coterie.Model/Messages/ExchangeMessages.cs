@@ -24,6 +24,12 @@ public sealed record ExchangeRequest(
     /// <summary>A flag in the node count, for <see cref="IsEarly"/>. Since format level 10.</summary>
     private const uint EarlyFlag = 1 << 17;
 
+    /// <summary>The position of <see cref="PeerDoubts"/> in the node count.</summary>
+    private const int DoubtsShift = 18;
+
+    /// <summary>What the peer's copy lacked when the exchange began. Always none below format level 13.</summary>
+    public CopyDoubts PeerDoubts { get; init; }
+
     /// <summary>Whether the exchange has the floor and the cut of <see cref="DeletionRules.Early"/>.</summary>
     public bool IsEarly { get; init; }
 
@@ -37,7 +43,8 @@ public sealed record ExchangeRequest(
         destination.WriteInt64(Begun.Milliseconds);
         destination.WriteNode(Peer);
         var isNamed = Group != Tenure.NameOf(Nodes);
-        destination.WriteVariable((uint)Nodes.Length | (isNamed ? IsNamed : 0) | (IsEarly ? EarlyFlag : 0));
+        destination.WriteVariable(
+            (uint)Nodes.Length | (isNamed ? IsNamed : 0) | (IsEarly ? EarlyFlag : 0) | ((uint)PeerDoubts << DoubtsShift));
         foreach (var node in Nodes)
         {
             destination.WriteNode(node);
@@ -64,7 +71,8 @@ public sealed record ExchangeRequest(
         var count = reader.ReadVariable();
         var isNamed = (count & IsNamed) != 0;
         var isEarly = (count & EarlyFlag) != 0;
-        count &= ~(IsNamed | EarlyFlag);
+        var doubts = (CopyDoubts)(count >> DoubtsShift) & CopyDoubts.All;
+        count &= ~(IsNamed | EarlyFlag | ((uint)CopyDoubts.All << DoubtsShift));
         if (count is 0 or > Limits.NodesMax)
         {
             throw new MalformedDataException($"{count} nodes of a group");
@@ -76,7 +84,7 @@ public sealed record ExchangeRequest(
             nodes.Add(reader.ReadNode());
         }
 
-        var request = new ExchangeRequest(table, nodes.ToImmutable(), peer, begun, null, default) { IsEarly = isEarly };
+        var request = new ExchangeRequest(table, nodes.ToImmutable(), peer, begun, null, default) { IsEarly = isEarly, PeerDoubts = doubts };
         request = isNamed ? request with { Group = reader.ReadUInt128() } : request;
         if (reader.Remaining == 0)
         {
@@ -100,10 +108,15 @@ public sealed record ExchangeReply(bool IsSwept, bool IsIncomplete, bool IsTooSo
     private const byte SweptFlag = 1;
     private const byte IncompleteFlag = 2;
     private const byte TooSoonFlag = 4;
+    private const int DoubtsShift = 3;
+
+    /// <summary>What the replica's copy lacks. Always none below format level 13.</summary>
+    public CopyDoubts Doubts { get; init; }
 
     public void Write(IBufferWriter<byte> destination)
     {
-        destination.WriteByte((byte)((IsSwept ? SweptFlag : 0) | (IsIncomplete ? IncompleteFlag : 0) | (IsTooSoon ? TooSoonFlag : 0)));
+        var flags = (IsSwept ? SweptFlag : 0) | (IsIncomplete ? IncompleteFlag : 0) | (IsTooSoon ? TooSoonFlag : 0);
+        destination.WriteByte((byte)(flags | ((int)Doubts << DoubtsShift)));
         DeletesCodec.Write(Cuts, Horizon, destination);
     }
 
@@ -114,8 +127,12 @@ public sealed record ExchangeReply(bool IsSwept, bool IsIncomplete, bool IsTooSo
         var flags = reader.ReadByte();
         var (cuts, horizon) = DeletesCodec.Read(ref reader, members);
         reader.ExpectEnd("the reply to the beginning of an exchange");
-        return flags <= (SweptFlag | IncompleteFlag | TooSoonFlag)
+        var doubts = (CopyDoubts)(flags >> DoubtsShift);
+        return doubts <= CopyDoubts.All
             ? new ExchangeReply((flags & SweptFlag) != 0, (flags & IncompleteFlag) != 0, (flags & TooSoonFlag) != 0, cuts, horizon)
+            {
+                Doubts = doubts,
+            }
             : throw new MalformedDataException($"unknown flags {flags} of a replica");
     }
 }

@@ -4,6 +4,7 @@ using System.Runtime.CompilerServices;
 using Coterie.Model.Deletes;
 using Coterie.Model.Formats;
 using Coterie.Model.Metadata.Access;
+using Coterie.Model.Metadata.Losses;
 using Coterie.Model.Metadata.Ring;
 using Coterie.Model.Schema;
 
@@ -75,6 +76,9 @@ public sealed record ClusterMetadata
     /// <summary>The last recorded rollback of the cluster. The default value if there was none, and before format level 12.</summary>
     public Rollback Rollback { get; init; }
 
+    /// <summary>The records of ranges that have lost a quorum of their copies, or all. Empty before format level 13.</summary>
+    public ImmutableArray<RangeLoss> Losses { get; init; } = [];
+
     /// <summary>The ids of tables that had a feed and are gone, oldest first (<see cref="TableIds"/>). Empty before level 10.</summary>
     public ImmutableArray<Guid> RetiredTableIds { get; init; } = [];
 
@@ -87,9 +91,16 @@ public sealed record ClusterMetadata
     /// <summary>The next storage id to assign. It never decreases.</summary>
     public uint NextStorageId { get; init; } = 1;
 
+    /// <summary>The stored tables that are not dropped, including the parts of feeds.</summary>
+    public IEnumerable<TableSchema> TablesInUse => Keyspaces.Values.SelectMany(static keyspace => keyspace.TablesInUse);
+
     public bool IsBootstrapped => !Nodes.IsEmpty;
 
     public int CountMachines() => Nodes.Values.DistinctBy(static node => node.Machine).Count();
+
+    /// <summary>Whether a record of this kind concerns the table on all of these replicas.</summary>
+    public bool HasLoss(LossKind kind, StorageId table, IEnumerable<NodeId> replicas) =>
+        Losses.Any(loss => loss.Kind == kind && loss.Covers(table, replicas));
 
     /// <summary>Finds a member by id, name or address (<see cref="NodeNames"/>); null if there is no unique match.</summary>
     public NodeInfo? MemberNamed(string name) => NodeNames.Find(Nodes.Values, name);

@@ -7,6 +7,7 @@ using Coterie.Model.Formats;
 using Coterie.Model.Items;
 using Coterie.Model.Metadata.Access;
 using Coterie.Model.Metadata.Drops;
+using Coterie.Model.Metadata.Losses;
 using Coterie.Model.Metadata.Ring;
 using Coterie.Model.Schema;
 using Coterie.Model.Time;
@@ -43,6 +44,9 @@ public static class MetadataCodec
 
     /// <summary>The encoding version from format level 12: adds the last rollback.</summary>
     private const byte VersionWithRollback = 8;
+
+    /// <summary>The encoding version from format level 13: adds the records of lost copies.</summary>
+    private const byte VersionWithLosses = 9;
     private const int NameBytesMax = 65_536;
     private const int LeastNodeBytes = 45;
     private const int LeastKeyspaceBytes = 14;
@@ -95,6 +99,7 @@ public static class MetadataCodec
 
         // Since level 13.
         RaiseFactor = 26,
+        ChangeLosses = 27,
     }
 
     public static byte[] Encode(MetadataChange change)
@@ -127,6 +132,11 @@ public static class MetadataCodec
             case RecordRollback record:
                 writer.WriteByte((byte)ChangeKind.RecordRollback);
                 record.Rollback.Write(writer);
+                break;
+            case ChangeLosses losses:
+                writer.WriteByte((byte)ChangeKind.ChangeLosses);
+                RangeLoss.WriteAll(writer, losses.Added);
+                RangeLoss.WriteAll(writer, losses.Ended);
                 break;
             case ChangeAddresses moved:
                 writer.WriteByte((byte)ChangeKind.ChangeAddresses);
@@ -252,6 +262,7 @@ public static class MetadataCodec
         ChangeKind.ResetFloors => new ResetFloors(ReadFloor(ref reader)),
         ChangeKind.BreakFeeds => BreakFeeds.Read(ref reader),
         ChangeKind.RecordRollback => new RecordRollback(Rollback.Read(ref reader)),
+        ChangeKind.ChangeLosses => new ChangeLosses(RangeLoss.ReadAll(ref reader), RangeLoss.ReadAll(ref reader)),
         ChangeKind.ChangeAddresses => new ChangeAddresses(
             new NodeId(reader.ReadGuid()), reader.ReadEndPoint("peer address"), reader.ReadEndPoint("CQL address"), reader.ReadEndPoint("admin address"))
         {
@@ -344,6 +355,11 @@ public static class MetadataCodec
             metadata.Rollback.Write(writer);
         }
 
+        if (version >= VersionWithLosses)
+        {
+            RangeLoss.WriteAll(writer, metadata.Losses);
+        }
+
         // The names come last, because their reader takes all remaining bytes.
         if (version >= VersionWithReset)
         {
@@ -359,7 +375,7 @@ public static class MetadataCodec
     /// <exception cref="MalformedDataException">The bytes are not valid cluster metadata, or have an unknown version.</exception>
     public static ClusterMetadata DecodeMetadata(ReadOnlySpan<byte> source)
     {
-        var reader = Open(source, Limits.MetadataBytesMax, "cluster metadata", VersionWithRollback);
+        var reader = Open(source, Limits.MetadataBytesMax, "cluster metadata", VersionWithLosses);
         var metadata = new ClusterMetadata
         {
             FormatLevel = source[0] == Version ? FormatLevel.Zero : ReadLevel(ref reader),
@@ -389,6 +405,11 @@ public static class MetadataCodec
         if (source[0] >= VersionWithRollback)
         {
             metadata = metadata with { Rollback = Rollback.Read(ref reader) };
+        }
+
+        if (source[0] >= VersionWithLosses)
+        {
+            metadata = metadata with { Losses = RangeLoss.ReadAll(ref reader) };
         }
 
         if (source[0] >= VersionWithReset)
@@ -439,7 +460,8 @@ public static class MetadataCodec
     }
 
     private static byte VersionAt(FormatLevel level) =>
-        level >= RecordRollback.Since ? VersionWithRollback
+        level >= RangeLoss.Since ? VersionWithLosses
+            : level >= RecordRollback.Since ? VersionWithRollback
             : level >= FinishLeaving.Level ? VersionWithDeparting
             : level >= ResetFloors.Since ? VersionWithReset
             : level >= MembershipChange.Since ? VersionWithRing

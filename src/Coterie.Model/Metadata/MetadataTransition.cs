@@ -4,6 +4,7 @@ using Coterie.Model.Feeds;
 using Coterie.Model.Items;
 using Coterie.Model.Metadata.Access;
 using Coterie.Model.Metadata.Drops;
+using Coterie.Model.Metadata.Losses;
 using Coterie.Model.Metadata.Ring;
 using Coterie.Model.Schema;
 using static Coterie.Model.Metadata.ChangeOutcome;
@@ -57,6 +58,10 @@ public static class MetadataTransition
         }
 
         outcome = outcome with { Metadata = TableIds.Retire(metadata, outcome.Metadata) };
+        if (outcome.Changed)
+        {
+            outcome = outcome with { Metadata = LossTransition.Follow(outcome.Metadata, change) };
+        }
 
         // Refuse a change that makes the metadata too large for nodes to load at their next start. Below format level 4 the check is skipped, because
         // older nodes do not make it and all nodes must reach the same result.
@@ -82,6 +87,7 @@ public static class MetadataTransition
         ResetFloors reset => Reset(next, reset),
         BreakFeeds rollback => Done(RollbackTransition.Apply(next, rollback)),
         RecordRollback record => record.ApplyTo(next),
+        ChangeLosses losses => LossTransition.Apply(next, losses),
         ChangeAddresses moved => AddressTransition.Apply(next, moved),
         CreateKeyspace create => Create(next, create),
         AlterKeyspace alter => Alter(next, alter),

@@ -31,18 +31,21 @@ internal sealed class AntiEntropy : IAsyncDisposable
         _random = node.NextRandom();
         var (messenger, counters) = (cluster.Messenger, node.Counters.Trees);
         var clientsFirst = new ClientsFirst(node.Time, () => node.Counters.Replica.Served);
-        _hasher = new LeafHasher(node.Engine, node.Writer, node.Leaves, tables, node.Time, counters, node.CreateLogger<LeafHasher>());
+        _hasher = new LeafHasher(node.Readable, node.Writer, node.Leaves, tables, node.Time, counters, node.CreateLogger<LeafHasher>());
         var answers = new MerkleHandler(
-            node.Engine, node.Leaves, _hasher, tables, node.Time, clientsFirst, counters, node.CreateLogger<MerkleHandler>(),
+            node.Readable, node.Leaves, _hasher, tables, node.Time, clientsFirst, counters, node.CreateLogger<MerkleHandler>(),
             node.Options.Steps);
         messenger.Register(
             answers, Verb.TreeHash, Verb.TreeSplit, Verb.RowDigests, Verb.RowDifference, Verb.RowRecheck, Verb.RowFetch, Verb.RowScan);
-        var sweeper = new Sweeper(node.Engine, node.Writer, node.Leaves, horizons) { Steps = node.Options.Steps };
+        var sweeper = new Sweeper(node.Readable, node.Writer, node.Leaves, horizons) { Steps = node.Options.Steps };
         _sweep = new LeafSweep(sweeper, node.Leaves, counters);
         Sweeps = new Sweeps(_sweep, node.Time, node.CreateLogger<Sweeps>());
         _timedSweeps = new TimedSweeps(horizons, Sweeps, node.Time, cluster.Liveness, node.CreateLogger<TimedSweeps>());
         HeldSweeps = new HeldSweeps(cluster.Context, horizons.Index, node.Leaves.Survey, node.ClockSkewMax);
-        var exchanges = new ExchangeHandler(horizons, Sweeps, tables, counters, node.CreateLogger<ExchangeHandler>());
+        var exchanges = new ExchangeHandler(horizons, Sweeps, tables, counters, node.CreateLogger<ExchangeHandler>())
+        {
+            Unreadable = node.Readable.Unreadable,
+        };
         messenger.Register(exchanges, Verb.TreeBegin, Verb.TreeBarrier, Verb.TreeEnd);
         var allClients = new ClientsFirst(node.Time, () => node.Counters.Replica.Served + node.Counters.Replica.ConsensusBatches.Value);
         var repairs = new CopiedRowsHandler(node.Writer, tables, horizons.Index, counters, node.CreateLogger<CopiedRowsHandler>())
@@ -55,7 +58,7 @@ internal sealed class AntiEntropy : IAsyncDisposable
         // The builder has its own throttle. It shortens long pauses, and the rest of them must not delay the replies to peers.
         var ownThrottle = new ClientsFirst(node.Time, () => node.Counters.Replica.Served);
         _builder = new MerkleTreeBuilder(
-            node.Engine, node.Writer, node.Leaves, _hasher, tables, horizons, node.Time, ownThrottle, node.Options.Trees, counters,
+            node.Readable, node.Writer, node.Leaves, _hasher, tables, horizons, node.Time, ownThrottle, node.Options.Trees, counters,
             node.CreateLogger<MerkleTreeBuilder>());
     }
 

@@ -5,6 +5,7 @@ using Coterie.Cluster.Ring;
 using Coterie.Host.Backups;
 using Coterie.Model.Metadata;
 using Coterie.Model.Time;
+using Coterie.Replica.Tables;
 
 namespace Coterie.Node.Runtime;
 
@@ -31,7 +32,7 @@ internal sealed class BackedUpReplica(NodeContext node, ClusterContext cluster, 
     public async Task<(string Checkpoint, List<LackingRange> Lacks)> CopyAsync(
         Func<Task<string>> makeCheckpoint, bool isOfDatacenter, CancellationToken cancellationToken)
     {
-        var (metadata, openings) = (cluster.Metadata.Current, replica.Closed.Openings);
+        var (metadata, completions) = (cluster.Metadata.Current, replica.MemberStates.Completions);
         var ranges = RaftRanges(metadata);
         var undecided = UndecidedAsync(metadata, isOfDatacenter, cancellationToken);
         var behind = BehindAsync(metadata, ranges, isOfDatacenter);
@@ -41,7 +42,7 @@ internal sealed class BackedUpReplica(NodeContext node, ClusterContext cluster, 
         // A Raft member removes its rows to fetch them again, which can begin at any moment.
         var closed =
             from one in ranges
-            where replica.Closed.WasClosedSince(one.Range.Replicas.Group, openings)
+            where !replica.MemberStates.IsCompleteSince(one.Range.Replicas.Group, completions)
             select new LackingRange(one.Keyspace, null, one.Range.Start.Value, one.Range.End.Value);
         return (checkpoint, [.. closed.Concat(lacks).Distinct()]);
     }
@@ -56,14 +57,13 @@ internal sealed class BackedUpReplica(NodeContext node, ClusterContext cluster, 
            select (keyspace.Name, range),
     ];
 
-    /// <summary>Returns the ranges whose rows this node has lost or newly gained, and not yet received.</summary>
+    /// <summary>Returns the leaderless ranges whose rows this node has lost or newly gained, and not yet received.</summary>
     private IEnumerable<LackingRange> Incomplete(ClusterMetadata metadata) =>
-        from keyspace in metadata.Keyspaces.Values
-        where !keyspace.IsLeaderBased
-        from table in keyspace.Tables.Values
-        from lacking in replica.Deletes.Index.IncompleteGroupsOf(table.StorageId)
-        from span in lacking.Ranges
-        select new LackingRange(keyspace.Name, table.Name, span.Start.Value, span.End.Value);
+        from lacking in replica.Ranges.Held()
+        where lacking is { IsLeaderBased: false, State: not RangeState.Complete }
+        join table in metadata.Keyspaces.Values.SelectMany(static one => one.Tables.Values) on lacking.Table equals table.StorageId
+        from span in lacking.Group.Ranges
+        select new LackingRange(table.Keyspace, table.Name, span.Start.Value, span.End.Value);
 
     /// <summary>
     /// Waits for pending Paxos proposals to commit, and returns the ranges in which a proposal is still pending at the timeout. The wait is

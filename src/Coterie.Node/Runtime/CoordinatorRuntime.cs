@@ -44,7 +44,7 @@ internal sealed class CoordinatorRuntime : IAsyncDisposable
         _paxos = new ProposalFinisher(context, paxos);
         replica.PendingProposals.Awaited += _paxos.Signal;
         _handover = new PaxosHandover(
-            context, paxos, () => replica.Deletes.Index.Receiving().Unready == 0, replica.Progress.PaxosIsHandedOver,
+            context, paxos, () => replica.Ranges.Receiving().Unready == 0, replica.Progress.PaxosIsHandedOver,
             node.CreateLogger<PaxosHandover>());
         replica.Counts.Set(new CountHandler(
             new CountingParts(context, _writes, paxos.Writes, clock, replica.Counting.Of, options.Coordinator, node.CreateLogger<CountHandler>())));

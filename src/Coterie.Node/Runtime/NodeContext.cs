@@ -1,5 +1,6 @@
 using Coterie.Cluster.Clocks;
 using Coterie.Model.Rows;
+using Coterie.Replica.Damage;
 using Coterie.Replica.Local;
 using Coterie.Replica.Mutations;
 using Coterie.Replica.Reads;
@@ -27,7 +28,8 @@ internal sealed class NodeContext
         Time = new ClusterClock(parts.Time, Options.FailureDetection.ClockTolerance, Options.Transport.ClockSkewMax);
 #pragma warning restore RS0030
         Disk = new DiskDelays(parts.Engine, Time);
-        Leaves = new MerkleLeaves(parts.Engine, Time, parts.Options.Leaves, CreateLogger<MerkleLeaves>());
+        Readable = new ReadableRows(parts.Engine, () => IsDamaged);
+        Leaves = new MerkleLeaves(Readable, Time, parts.Options.Leaves, CreateLogger<MerkleLeaves>());
         Rows = new RowCache(parts.Engine, RowMerge.Merge, parts.Options.RowCacheBytes);
         Writer = new StorageWriter(parts.Engine, parts.Options.Writer, CreateLogger<StorageWriter>(), Leaves, [Rows, Notes])
         {
@@ -51,6 +53,11 @@ internal sealed class NodeContext
     public DiskDelays Disk { get; }
 
     public IStorageEngine Engine => Parts.Engine;
+
+    /// <summary>The store without its unreadable rows, for anti-entropy.</summary>
+    public ReadableRows Readable { get; }
+
+    public bool IsDamaged => Parts.Damage() is not null;
 
     public NodeCounters Counters { get; }
 

@@ -60,6 +60,16 @@ internal static partial class NodeLog
         + "It answers no reads of a range until it has synced with all other replicas of that range. Remove the setting now.")]
     public static partial void OldStoreAccepted(this ILogger log);
 
+    [LoggerMessage(130, LogLevel.Warning,
+        "The store was put back, and has the only copy of some rows. It serves those again, and recovers all others from their replicas. "
+        + "A copy of it is kept beside it.")]
+    public static partial void StorePutBack(this ILogger log);
+
+    [LoggerMessage(131, LogLevel.Error,
+        "Stored data is damaged: {Reason}. The store will be set aside once the other replicas are complete and have its readable rows; "
+        + "until then, intact data is still served")]
+    public static partial void StoreDamaged(this ILogger log, string reason);
+
     [LoggerMessage(48, LogLevel.Warning,
         "This node lacks data that others have: it answers no reads of {Count} tables and replica groups until it has everything back. "
         + "Do not remove any other node's data until this node reports that it is whole.")]

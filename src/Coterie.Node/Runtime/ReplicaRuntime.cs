@@ -2,6 +2,7 @@ using Coterie.Cluster.Ring;
 using Coterie.Cluster.Transport;
 using Coterie.Coordinator.Contention;
 using Coterie.Replica;
+using Coterie.Replica.Completeness;
 using Coterie.Replica.Deletes;
 using Coterie.Replica.Feeds;
 using Coterie.Replica.Hints;
@@ -38,6 +39,7 @@ internal sealed class ReplicaRuntime : IAsyncDisposable
     private readonly FloorWatch _floors;
     private readonly RaftMembershipSync _raftMembership;
     private readonly MembershipSurvey _survey;
+    private readonly LossReporter _losses;
 
     /// <param name="deletes">The tombstone purging state. Any data loss must already be recorded in it, so that incomplete data is never read.</param>
     public ReplicaRuntime(NodeContext node, ClusterRuntime cluster, Horizons deletes)
@@ -67,8 +69,8 @@ internal sealed class ReplicaRuntime : IAsyncDisposable
         RegisterHints();
         Batches = RegisterBatches();
         var groupTables = new GroupTables(cluster.Metadata, cluster.Maps);
-        Closed = new ClosedGroups(groupTables);
-        var guards = new ReadGuards(Closed, Indexes, PendingProposals);
+        Ranges = new RangeStates(cluster.Self, cluster.Maps, _tables, deletes.Index, MemberStates);
+        var guards = new ReadGuards(Ranges, Indexes, PendingProposals);
         var reads = new ReadHandler(replica, guards, node.Engine, node.Rows, node.Notes, node.CreateLogger<ReadHandler>())
         {
             Steps = steps,
@@ -84,13 +86,19 @@ internal sealed class ReplicaRuntime : IAsyncDisposable
         cluster.Messenger.Register(FeedOffers, Verb.FeedOffer);
         cluster.Messenger.Register(new FeedCheckHandler(Feeds, deletes.Index), Verb.FeedCheck);
         LostMemberships = new LostMemberships(cluster.Self, deletes.LastLoss, node.Engine, node.Writer);
-        _survey = new MembershipSurvey(cluster.Context, LostMemberships);
+        _survey = new MembershipSurvey(
+            cluster.Context,
+            LostMemberships,
+            () => groupTables.Groups().Where(group => groupTables.LossOf(group, deletes.WasEmptied) != GroupLoss.None));
         Groups = RegisterGroups(groupTables, out _raftMembership);
+        Reports = new StoreSurveyHandler(cluster.Metadata, Groups, deletes.LastLoss);
+        cluster.Messenger.Register(Reports, Verb.StoreSurvey);
+        _losses = new LossReporter(cluster.Context, cluster.Metadata, Ranges, deletes, Groups, () => node.Store.Previous);
         _ranges = new RangeCleaner(
             cluster.Metadata, deletes, paxos.Evict, node.Engine, node.Writer, node.Time, new PendingHandover(cluster.Context, node.Engine),
             node.CreateLogger<RangeCleaner>());
         _floors = new FloorWatch(node, deletes.Index);
-        Progress = new RingProgressHandler(cluster.Metadata, deletes.Index);
+        Progress = new RingProgressHandler(cluster.Metadata, Ranges);
         cluster.Messenger.Register(Progress, Verb.RingProgress);
         cluster.Messenger.Register(new DiskRoomHandler(cluster.Metadata, node.Engine), Verb.DiskRoom);
         Traces = new TraceReader(new TraceLog(cluster.Self, node.Time, node.Parts.Ids, node.Parts.Traces), cluster.Metadata, cluster.Messenger, cluster.Self);
@@ -101,11 +109,11 @@ internal sealed class ReplicaRuntime : IAsyncDisposable
     /// <summary>This node's state for purging tombstones safely, and its record of lost data.</summary>
     public Horizons Deletes { get; }
 
-    /// <summary>
-    /// The number of (table, replica group) pairs whose reads this node refuses while it recovers lost data. Ranges that it is only taking
-    /// over are not counted.
-    /// </summary>
-    public int Incomplete => Math.Max(0, Deletes.Index.Incomplete - Filling());
+    /// <summary>What this node holds of each range.</summary>
+    public RangeStates Ranges { get; }
+
+    /// <summary>Reports this node's store to the members that ask.</summary>
+    public StoreSurveyHandler Reports { get; }
 
     /// <summary>The identity under which this node sums counter increments. It must be loaded before the first increment.</summary>
     public CountingIdentity Counting { get; }
@@ -134,7 +142,7 @@ internal sealed class ReplicaRuntime : IAsyncDisposable
     /// <summary>The Raft groups that this node is a member of.</summary>
     public GroupMembers Groups { get; }
 
-    public ClosedGroups Closed { get; }
+    public MemberStates MemberStates { get; } = new();
 
     /// <summary>The Raft groups in which this node may have voted before it last lost writes.</summary>
     public LostMemberships LostMemberships { get; }
@@ -180,12 +188,14 @@ internal sealed class ReplicaRuntime : IAsyncDisposable
         _node.Start(_floors);
         _node.Start(_raftMembership);
         _node.Start(_survey);
+        _node.Start(_losses);
         _node.Start(Feeds);
     }
 
     public async ValueTask DisposeAsync()
     {
         await Feeds.DisposeAsync();
+        await _losses.DisposeAsync();
         await _survey.DisposeAsync();
         await _raftMembership.DisposeAsync();
         await _floors.DisposeAsync();
@@ -198,15 +208,6 @@ internal sealed class ReplicaRuntime : IAsyncDisposable
         await DroppedColumns.DisposeAsync();
         PendingProposals.Dispose();
         _snapshots.Close();
-    }
-
-    /// <summary>The number of (table, replica group) pairs that this node is joining and has not fully received yet.</summary>
-    private int Filling()
-    {
-        var metadata = _cluster.Metadata.Current;
-        return !metadata.Ring.IsMoving ? 0 : metadata.Stored.Values.Where(static keyspace => !keyspace.IsLeaderBased).Sum(keyspace =>
-            (_cluster.Maps.For(keyspace.Name)?.Groups ?? []).Where(group => group.Joining.Contains(_cluster.Self))
-                .Sum(group => keyspace.Tables.Values.Count(table => Deletes.Index.StateOf(table.StorageId, group) is { Deletes.IsIncomplete: true })));
     }
 
     private void RegisterMutations(ReplicaContext replica)
@@ -234,6 +235,7 @@ internal sealed class ReplicaRuntime : IAsyncDisposable
             IsFar = _cluster.Context.IsFar,
             Tables = _tables,
             Horizons = Deletes.Index,
+            Ranges = Ranges,
             Memory = new PaxosAmnesia(_node.Engine, _node.Writer, Deletes.LastLoss),
             Time = _node.Time,
             Counters = _node.Counters.Replica,
@@ -279,7 +281,9 @@ internal sealed class ReplicaRuntime : IAsyncDisposable
             Tables = _tables,
             Messenger = _cluster.Messenger,
             GroupTables = groupTables,
-            Closed = Closed,
+            States = MemberStates,
+            WasEmptied = Deletes.WasEmptied,
+            IsDamaged = () => _node.IsDamaged,
             LostMemberships = LostMemberships,
             Liveness = _cluster.Liveness,
             Time = _node.Time,
@@ -294,7 +298,7 @@ internal sealed class ReplicaRuntime : IAsyncDisposable
         _cluster.Messenger.Register(new RaftHandler(members, counters, _node.CreateLogger<RaftHandler>()), Verb.Raft);
         var leaders = new LeaderHandler(members, _tables, _node.Time, counters, Outliers, _node.CreateLogger<LeaderHandler>());
         _cluster.Messenger.Register(leaders, Verb.LeaderWriteOnce, Verb.LeaderBarrier, Verb.LeaderCompareAndSetOnce, Verb.GroupProgress);
-        var restores = new RestoreHandler(members, groupTables, Closed, _node.Engine, counters, _node.CreateLogger<RestoreHandler>())
+        var restores = new RestoreHandler(members, groupTables, MemberStates, _node.Engine, counters, _node.CreateLogger<RestoreHandler>())
         {
             Steps = _node.Options.Steps,
         };
@@ -304,7 +308,6 @@ internal sealed class ReplicaRuntime : IAsyncDisposable
         var rounds = new RoundHandler(members, groupTables, _node.Engine, counters, _node.CreateLogger<RoundHandler>());
         _cluster.Messenger.Register(rounds, Verb.GroupRoundBegin, Verb.GroupRoundMark, Verb.GroupRoundEnd);
         _cluster.Messenger.Register(rounds, Verb.GroupDigest, Verb.GroupRefill);
-        _cluster.Messenger.Register(new StoreSurveyHandler(_cluster.Metadata, members, parts.LastLoss), Verb.StoreSurvey);
         return members;
     }
 }

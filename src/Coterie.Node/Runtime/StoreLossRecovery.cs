@@ -1,8 +1,9 @@
 using Coterie.Cluster.Metadata;
-using Coterie.Cluster.Transport;
 using Coterie.Replica.Deletes;
 using Coterie.Replica.Local;
 using Coterie.Replica.Paxos;
+using Coterie.Replica.RaftGroups;
+using Coterie.Replica.Recovery;
 
 namespace Coterie.Node.Runtime;
 
@@ -17,7 +18,7 @@ internal sealed class StoreLossRecovery(NodeContext node)
 
     private long Now => node.Time.GetUtcNow().ToUnixTimeMilliseconds();
 
-    private bool AcceptsOldStore => node.Options.AcceptsOldDisk && node.Store.History.FoundOldBy is not null;
+    private bool AcceptsOldStore => node.Store.IsPutBack || (node.Options.AcceptsOldDisk && node.Store.History.FoundOldBy is not null);
 
     private EngineMetadataStore Votes => new(node.Engine, node.Writer, (level, _) => node.Engine.RaiseFormatAsync(level).AsTask());
 
@@ -45,20 +46,41 @@ internal sealed class StoreLossRecovery(NodeContext node)
         return chosen;
     }
 
-    /// <summary>
-    /// After a machine crash with unsynced writes, or if the operator accepts an old store, durably records the loss before any request can
-    /// read the data.
-    /// </summary>
-    public async Task RecordLostWritesAsync(Horizons deletes)
+    /// <summary>Records this start's losses, and arranges that they do not affect the tables that are created later.</summary>
+    public async Task RecordLossesAsync(ClusterRuntime cluster, Horizons deletes)
     {
-        var acceptsOldStore = AcceptsOldStore;
+        await RecordLostWritesAsync(cluster, deletes);
+        cluster.Metadata.VotesRecovered += deletes.SpareNewTables;
+        if (cluster.Metadata.HasRecoveredVotes)
+        {
+            deletes.SpareNewTables();
+        }
+    }
+
+    /// <summary>
+    /// After a machine crash with unsynced writes, or if an old store is taken into service, durably records the loss before any request
+    /// can read the data.
+    /// </summary>
+    private async Task RecordLostWritesAsync(ClusterRuntime cluster, Horizons deletes)
+    {
+        var (acceptsOldStore, isPutBack) = (AcceptsOldStore, node.Store.IsPutBack && !node.Options.AcceptsOldDisk);
         if (!_mayHaveLostWrites && !acceptsOldStore)
         {
             return;
         }
 
         var paxos = new PaxosAmnesia(node.Engine, node.Writer, deletes.LastLoss);
-        await deletes.RecordDataLossAsync(Now);
+        if (isPutBack)
+        {
+            await node.Parts.CopyStoreAside();
+            var mended = node.Store.LossesMended(cluster.Metadata.Current, cluster.Self);
+            var raft = new GroupTables(cluster.Metadata, cluster.Maps);
+            await new ReturnedStore(cluster.Self, mended, deletes, raft, node.Engine, node.Writer).PrepareAsync(Now);
+        }
+        else
+        {
+            await deletes.RecordDataLossAsync(Now);
+        }
 
         // Each loss counts as one of Paxos state too. But that state is synced in every mode, so a crash has lost none of it.
         if (!paxos.IsLost && !acceptsOldStore)
@@ -67,7 +89,12 @@ internal sealed class StoreLossRecovery(NodeContext node)
         }
 
         _mayHaveLostWrites = false;
-        if (acceptsOldStore)
+        if (isPutBack)
+        {
+            await node.Store.AcceptAsync();
+            node.Log.StorePutBack();
+        }
+        else if (acceptsOldStore)
         {
             await node.Store.AcceptAsync();
             node.Log.OldStoreAccepted();
@@ -86,18 +113,18 @@ internal sealed class StoreLossRecovery(NodeContext node)
     /// Adopts the id by which the cluster knows this node after its store was lost. The loss of its votes and writes is made durable first,
     /// so the node never has that id without knowing of the loss.
     /// </summary>
-    public async Task AdoptIdentityAsync(NodeId member, Timeline? timeline)
+    public async Task AdoptIdentityAsync(LostIdentityException lost)
     {
-        node.Log.StoreLost(member);
+        node.Log.StoreLost(lost.Member);
         await MetadataService.ForgetAsync(Votes);
-        await Horizons.RecordStoreLossAsync(node.Engine, node.Writer, Now);
+        await Horizons.RecordStoreLossAsync(node.Engine, node.Writer, Now, lost.Level);
 
         // The log begins before the cluster's rollbacks. Without their record, the store would seem to miss them while it catches up.
-        if (timeline is { } adopted && adopted != default)
+        if (lost.Timeline is { } adopted && adopted != default)
         {
             await node.Timeline.SetAsync(adopted);
         }
 
-        await node.State.SetNodeIdAsync(member);
+        await node.State.SetNodeIdAsync(lost.Member);
     }
 }

@@ -29,6 +29,9 @@ internal sealed class ExchangeSession(
     /// <summary>Whether to postpone the comparison unless a replica lacks writes (<see cref="Schedule.ReturnedPeers"/>).</summary>
     public bool AwaitsHints { get; init; }
 
+    /// <summary>Whether the driver is about to give up its store. It then sends recent rows too, and needs no cut.</summary>
+    public bool IsHandover { get; init; }
+
     /// <summary>Runs the exchange and returns its outcome.</summary>
     /// <param name="begun">The start time, by this node's clock.</param>
     /// <param name="figures">The statistics to update.</param>
@@ -42,11 +45,11 @@ internal sealed class ExchangeSession(
         {
             // A sole replica has nothing to compare, but must still begin and end an exchange, or its horizon would never advance and no tombstone be swept.
             await BeginAtAsync(driver, peer, begun, null);
-            await EndAsync(begun);
+            await EndAsync(begun, counts: true);
             return new ExchangeEnd(Counts: true, IsRefilling: false);
         }
 
-        var agreed = await BeginAsync(begun);
+        var (agreed, theirs) = await BeginAsync(begun);
         if (AwaitsHints && !agreed.IsIncomplete)
         {
             return new ExchangeEnd(Counts: false, IsRefilling: false, IsPostponed: true);
@@ -54,7 +57,7 @@ internal sealed class ExchangeSession(
 
         var topic = new ExchangeTopic(
             table, group, driver, peer, rules.CutOf(begun).Milliseconds, agreed.Horizon.Milliseconds, agreed.Cuts.Incarnations(),
-            WithRecent: agreed.IsIncomplete, DryRun: false);
+            WithRecent: agreed.IsIncomplete || IsHandover, DryRun: false);
         if (agreed.IsIncomplete)
         {
             // A replica that lost writes serves no reads until it has them back, so remove the throttle.
@@ -67,12 +70,10 @@ internal sealed class ExchangeSession(
             await ShareCeilingAsync();
         }
 
-        if (!agreed.IsTooSoon)
-        {
-            await EndAsync(begun);
-        }
-
-        return new ExchangeEnd(Counts: !agreed.IsTooSoon, agreed.IsIncomplete);
+        // A handover must still count for a replica that is recovering, since it takes the place of the pair's background exchange.
+        var counts = !agreed.IsTooSoon && (!IsHandover || agreed.IsIncomplete);
+        await EndAsync(begun, counts);
+        return new ExchangeEnd(counts, agreed.IsIncomplete) { Peer = theirs };
     }
 
     /// <summary>Compares the replicas without negotiating or changing anything.</summary>
@@ -125,7 +126,7 @@ internal sealed class ExchangeSession(
     }
 
     /// <summary>Negotiates the start in three steps (this node, the peer, this node), so each learns the other's state.</summary>
-    private async Task<ExchangeReply> BeginAsync(CreationTime begun)
+    private async Task<(ExchangeReply Agreed, ExchangeReply Theirs)> BeginAsync(CreationTime begun)
     {
         var mine = await BeginAtAsync(driver, peer, begun, null);
         var theirs = await BeginAtAsync(peer, driver, begun, mine);
@@ -143,7 +144,7 @@ internal sealed class ExchangeSession(
         var isTooSoon = agreed.IsTooSoon || theirs.IsTooSoon
             || (theirs.IsIncomplete && group.AwaitsRefill(driver, peer)) || (agreed.IsIncomplete && group.AwaitsRefill(peer, driver));
         return agreed.IsSwept && theirs.IsSwept
-            ? agreed with { IsIncomplete = agreed.IsIncomplete || theirs.IsIncomplete, IsTooSoon = isTooSoon }
+            ? (agreed with { IsIncomplete = agreed.IsIncomplete || theirs.IsIncomplete, IsTooSoon = isTooSoon }, theirs)
             : throw new ExchangeFailedException("Deletions are being swept; the exchange begins again after that.");
     }
 
@@ -155,12 +156,14 @@ internal sealed class ExchangeSession(
         {
             Group = group.Name,
             IsEarly = rules.IsEarly,
+            PeerDoubts = known?.Doubts ?? CopyDoubts.None,
         }.ToBytes();
 
-    private async Task EndAsync(CreationTime begun)
+    private async Task EndAsync(CreationTime begun, bool counts)
     {
         // Both replicas sync their data first, because ending the exchange on either one records that their deletions match, which allows purging.
-        foreach (var verb in new[] { Verb.TreeBarrier, Verb.TreeEnd })
+        Verb[] verbs = counts ? [Verb.TreeBarrier, Verb.TreeEnd] : [Verb.TreeBarrier];
+        foreach (var verb in verbs)
         {
             foreach (var (node, other) in driver == peer ? [(driver, driver)] : new[] { (driver, peer), (peer, driver) })
             {
@@ -177,4 +180,8 @@ internal sealed class ExchangeSession(
 /// guarantee.</param>
 /// <param name="IsRefilling">Whether a replica had lost writes. If so, the pair is compared often until that replica has them all back.</param>
 /// <param name="IsPostponed">Whether the exchange was only begun, and no rows were compared.</param>
-internal readonly record struct ExchangeEnd(bool Counts, bool IsRefilling, bool IsPostponed = false);
+internal readonly record struct ExchangeEnd(bool Counts, bool IsRefilling, bool IsPostponed = false)
+{
+    /// <summary>The peer's state at the start; null if there is no peer, or the exchange was postponed.</summary>
+    public ExchangeReply? Peer { get; init; }
+}

@@ -54,6 +54,18 @@ internal sealed record RepairTarget(TableSchema Table, ReplicaGroup Group, NodeI
         return targets;
     }
 
+    /// <summary>Lists this node's comparisons with all other current replicas, whoever drives them otherwise.</summary>
+    public static List<RepairTarget> AllOf(NodeId self, ClusterMetadata metadata, ReplicaMaps maps) =>
+    [
+        .. from keyspace in metadata.Stored.Values
+           where !keyspace.IsLeaderBased
+           from table in keyspace.Tables.Values
+           from one in maps.For(keyspace.Name)?.Groups ?? []
+           where one.Present.Contains(self)
+           from peer in one.Present.Except([self, .. one.Gone])
+           select new RepairTarget(table, one, peer),
+    ];
+
     private static bool Drives(ReplicaGroup group, NodeId self, NodeId peer) =>
         (group.Joining.Contains(self), group.Joining.Contains(peer)) switch
         {

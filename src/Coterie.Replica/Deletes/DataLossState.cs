@@ -6,33 +6,59 @@ namespace Coterie.Replica.Deletes;
 internal sealed class DataLossState(NodeId self, HorizonStore store)
 {
     private Loss _loss = store.Loss();
+    private uint? _emptiedBelow = store.EmptiedBelow();
 
     /// <summary>The incarnation number that this node took at its last data loss; 0 if it has never lost data.</summary>
     /// <remarks>Invariant: each recorded loss raises it above every incarnation that this node has stored for itself.</remarks>
     public long Last => _loss.Incarnation;
 
-    /// <summary>True if data was lost and a table that is new to this node may have existed before the loss.</summary>
-    public bool MayConcernNewTables => _loss is { Incarnation: > 0, Below: 0 };
+    /// <summary>Whether the whole store was lost, and the table may have existed before that.</summary>
+    public bool WasEmptied(StorageId table) => _emptiedBelow is { } below && (below == 0 || table.Value < below);
 
-    /// <summary>Records that the data loss does not affect tables with this storage id or a higher one. The write is not awaited: if it is lost, the next
-    /// startup picks a higher id, which only causes unnecessary exchanges.</summary>
-    /// <param name="nextStorageId">The storage id of the first unaffected table.</param>
+    /// <summary>
+    /// Records that the losses so far do not affect tables with this storage id or a higher one. The writes are not awaited: if they are
+    /// lost, the next start picks a higher id, which only treats more tables as affected.
+    /// </summary>
     public void SpareFrom(uint nextStorageId)
     {
-        _loss = _loss with { Below = nextStorageId };
-        _ = HorizonStore.ObserveAsync(store.SetLossAsync(_loss));
+        if (_loss is { Incarnation: > 0, Below: 0 })
+        {
+            _loss = _loss with { Below = nextStorageId };
+            _ = HorizonStore.ObserveAsync(store.SetLossAsync(_loss));
+        }
+
+        if (_emptiedBelow == 0)
+        {
+            _emptiedBelow = nextStorageId;
+            _ = HorizonStore.ObserveAsync(store.SetEmptiedBelowAsync(nextStorageId));
+        }
     }
 
     /// <summary>Returns the initial state of one of this node's replica groups that has no stored state.</summary>
-    public GroupState FirstStateOf(StorageId table, ReplicaGroup group)
+    /// <param name="needsSurvivor">Whether a copy that was lost with the store must wait for a surviving one.</param>
+    public GroupState FirstStateOf(StorageId table, ReplicaGroup group, bool needsSurvivor)
     {
         var state = GroupState.Fresh(group.Nodes);
-        return _loss.Incarnation > 0 && (_loss.Below == 0 || table.Value < _loss.Below) ? state.WithLoss(self, _loss.Incarnation) : state;
+        return needsSurvivor && WasEmptied(table) ? state.Emptied(group, self, _loss.Incarnation)
+            : _loss.Incarnation > 0 && (_loss.Below == 0 || table.Value < _loss.Below) ? state.WithLoss(self, _loss.Incarnation)
+            : state;
     }
 
     /// <summary>Returns the initial state of a replica group that this node has joined and has no data for yet.</summary>
     /// <param name="incarnation">Higher than any incarnation that this node had in the group before.</param>
-    public GroupState StateOfNew(ReplicaGroup group, long incarnation) => GroupState.Fresh(group.Nodes).WithLoss(self, Math.Max(incarnation, _loss.Incarnation + 1));
+    /// <param name="needsSurvivor">Whether the copy must wait for a surviving one.</param>
+    public GroupState StateOfNew(ReplicaGroup group, long incarnation, bool needsSurvivor)
+    {
+        var (state, above) = (GroupState.Fresh(group.Nodes), Math.Max(incarnation, _loss.Incarnation + 1));
+        return needsSurvivor ? state.Emptied(group, self, above) : state.WithLoss(self, above);
+    }
+
+    /// <summary>Records that the tables without a stored state have no rows here. The task completes when that is durable.</summary>
+    public Task RecordEmptied()
+    {
+        _emptiedBelow = 0;
+        return store.SetEmptiedBelowAsync(0);
+    }
 
     /// <summary>Records a loss of writes in all tables. The returned tasks complete when the record is durable.</summary>
     /// <param name="incarnation">The new incarnation. It is raised above all earlier ones if necessary.</param>

@@ -1,5 +1,6 @@
 using Coterie.Cluster.Ring;
 using Coterie.Model.Deletes;
+using Coterie.Model.Messages;
 using Coterie.Model.Threading;
 using Coterie.Model.Time;
 
@@ -43,7 +44,7 @@ public sealed class ExchangeLedger
     /// <exception cref="ExchangeRefusedException">A time is ahead of this node's, or the epoch precedes a reset of floors.</exception>
     public async Task<GroupState> BeginAsync(
         StorageId table, ReplicaGroup group, NodeId peer, CreationTime begun, PairCuts? theirCuts, CreationTime theirHorizon,
-        Epoch epoch = default, bool isEarly = false)
+        Epoch epoch = default, bool isEarly = false, CopyDoubts peerDoubts = CopyDoubts.None, bool isDriver = false)
     {
         var (entry, deletes) = _index.Member(table, group);
         var floor = (isEarly ? deletes.Rules.Early : deletes.Rules).FloorOf(begun);
@@ -76,7 +77,13 @@ public sealed class ExchangeLedger
 
             durable = _index.Publish(entry, state);
             deletes.RaiseFloor(state.Floor);
-            entry.Begun[peer] = new BegunExchange(begun, state.Deletes.Cuts, WriteTimeoutElapsed || group.Joining.Contains(_self), isHeld);
+            isHeld |= peerDoubts.HasFlag(CopyDoubts.Damaged) && NeedsOthersFirst(group, state, peer);
+            var counts = WriteTimeoutElapsed || group.Joining.Contains(_self);
+            entry.Begun[(peer, isDriver)] = new BegunExchange(begun, state.Deletes.Cuts, counts, isHeld, peerDoubts);
+            if (entry.Begun.TryGetValue((peer, !isDriver), out var other) && !other.IsOf(state.Deletes.Cuts))
+            {
+                entry.Begun.Remove((peer, !isDriver));
+            }
         }
 
         await durable;
@@ -84,13 +91,14 @@ public sealed class ExchangeLedger
     }
 
     /// <summary>Whether the latest exchange with the peer may repair data but must not be recorded as finished. True if this node lost writes and began the
-    /// exchange before <see cref="WriteTimeoutElapsed"/>, or if a pending Paxos proposal kept the floor from rising.</summary>
-    public bool IsTooSoon(StorageId table, ReplicaGroup group, NodeId peer)
+    /// exchange before <see cref="WriteTimeoutElapsed"/>, if a pending Paxos proposal kept the floor from rising, or if a move needs
+    /// other replicas before a damaged one.</summary>
+    public bool IsTooSoon(StorageId table, ReplicaGroup group, NodeId peer, bool isDriver = false)
     {
         var (entry, _) = _index.Member(table, group);
         using (_index.Gate.Enter())
         {
-            return entry.Begun.TryGetValue(peer, out var exchange) && MustNotEnd(entry.State, exchange);
+            return entry.Begun.TryGetValue((peer, isDriver), out var exchange) && MustNotEnd(entry.State, exchange);
         }
     }
 
@@ -100,37 +108,38 @@ public sealed class ExchangeLedger
     /// <remarks>If writes are acknowledged before they are synced, <see cref="BarrierAsync"/> must complete on both nodes after the last row is sent and before
     /// either node calls this method, because a cut takes effect as soon as one node records it.</remarks>
     /// <exception cref="IOException">The new cut could not be made durable.</exception>
-    public async Task<bool> EndAsync(StorageId table, ReplicaGroup group, NodeId peer, CreationTime begun, bool isEarly = false)
+    public async Task<bool> EndAsync(
+        StorageId table, ReplicaGroup group, NodeId peer, CreationTime begun, bool isEarly = false, bool isDriver = false)
     {
         var (entry, deletes) = _index.Member(table, group);
         Task durable;
         using (_index.Gate.Enter())
         {
-            if (!entry.Begun.TryGetValue(peer, out var exchange) || exchange.At != begun)
+            if (!entry.Begun.TryGetValue((peer, isDriver), out var exchange) || exchange.At != begun)
             {
                 return false;
             }
 
-            entry.Begun.Remove(peer);
+            entry.Begun.Remove((peer, isDriver));
 
             var state = entry.State;
             var incarnations = exchange.Cuts.Incarnations();
-            if (MustNotEnd(state, exchange))
-            {
-                return false;
-            }
-
-            if (!state.Deletes.Cuts.Incarnations().AsSpan().SequenceEqual(incarnations.AsSpan()))
+            if (MustNotEnd(state, exchange) || !exchange.IsOf(state.Deletes.Cuts))
             {
                 return false;
             }
 
             var rules = isEarly ? deletes.Rules.Early : deletes.Rules;
             entry.ComparedBefore[peer] = rules.FloorOf(begun);
-            var cut = rules.CutOf(begun);
-            var raised = state.Deletes.Exchanged(state.IndexOf(_self), state.IndexOf(peer), cut, incarnations);
-            state = state with { Deletes = raised };
-            durable = _index.Publish(entry, state.WithExchanged(group, _self, peer));
+
+            // Two copies without a survivor raise no cut, so that a store that is put back finds the deletions that it has missed.
+            if (!state.HasNoSurvivor || (peer != _self && !exchange.PeerDoubts.HasFlag(CopyDoubts.NoSurvivor)))
+            {
+                var raised = state.Deletes.Exchanged(state.IndexOf(_self), state.IndexOf(peer), rules.CutOf(begun), incarnations);
+                state = state with { Deletes = raised };
+            }
+
+            durable = _index.Publish(entry, state.WithExchanged(group, _self, peer, exchange.PeerDoubts));
         }
 
         await durable;
@@ -183,6 +192,13 @@ public sealed class ExchangeLedger
     }
 
     private static bool MustNotEnd(GroupState state, BegunExchange exchange) => exchange.IsHeld || (state.Deletes.IsIncomplete && !exchange.Counts);
+
+    /// <summary>
+    /// Whether an exchange with a damaged peer must not count for a move yet. A move compares with only a majority, and the rows that the
+    /// peer cannot read may be on any other replica.
+    /// </summary>
+    private bool NeedsOthersFirst(ReplicaGroup group, GroupState state, NodeId damaged) =>
+        group.Receiving.Contains(_self) && group.Missing(_self, state.Exchanged, hasLost: true).Any(node => node != damaged);
 
     /// <summary>Why another node's floor, cuts and horizon must not be adopted; null if they may be.</summary>
     private string? Refusal(Epoch epoch, CreationTime floor, PairCuts? cuts, CreationTime horizon)

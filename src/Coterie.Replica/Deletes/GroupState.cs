@@ -2,8 +2,11 @@ using System.Buffers;
 using System.Collections.Immutable;
 using Coterie.Cluster.Ring;
 using Coterie.Model.Deletes;
+using Coterie.Model.Messages;
+using Coterie.Model.Metadata;
 using Coterie.Model.Time;
 using Coterie.Model.Wire;
+using Coterie.Replica.Tables;
 
 namespace Coterie.Replica.Deletes;
 
@@ -24,6 +27,18 @@ public sealed record GroupState(ImmutableArray<NodeId> Nodes, GroupDeletes Delet
 
     /// <summary>The format after a reset of floors, which needs format level 10: adds the reset's epoch at the end.</summary>
     private const byte FormatWithReset = 2;
+
+    /// <summary>The format during the recovery of an empty copy, which needs format level 13: adds what it lacks after that epoch.</summary>
+    private const byte FormatWithLack = 3;
+
+    /// <summary>Whether this copy began without rows, and no surviving copy has reached it. It cannot become complete meanwhile.</summary>
+    public bool HasNoSurvivor { get; init; }
+
+    /// <summary>
+    /// The replicas whose writes this copy could not get, because they had lost them too. It includes this node if its store was lost.
+    /// It is kept after the recovery, until the cluster has recorded the loss of a quorum or there was none.
+    /// </summary>
+    public ImmutableArray<NodeId> Lacking { get; init; } = [];
 
     /// <summary>The epoch of the last <see cref="FloorReset"/> that this state reflects; zero if none.</summary>
     /// <remarks>
@@ -59,52 +74,80 @@ public sealed record GroupState(ImmutableArray<NodeId> Nodes, GroupDeletes Delet
     /// <summary>The peers that this node must still exchange with before it may serve reads. Empty if it has no lost writes to recover.</summary>
     public ImmutableArray<NodeId> Missing(ReplicaGroup group, NodeId self) => Deletes.IsIncomplete ? group.Missing(self, Exchanged) : [];
 
+    /// <summary>The state of the ranges on this node, which is one of their replicas.</summary>
+    public RangeState RangeStateOf(ReplicaGroup group, NodeId self) =>
+        !Deletes.IsIncomplete ? RangeState.Complete
+        : HasNoSurvivor && Missing(group, self).IsEmpty ? RangeState.Lost
+        : group.Joining.Contains(self) ? RangeState.Filling
+        : RangeState.Recovering;
+
+    /// <summary>What this node tells the peer of an exchange about its recovery.</summary>
+    public CopyDoubts DoubtsOf(NodeId self) =>
+        (HasNoSurvivor ? CopyDoubts.NoSurvivor : CopyDoubts.None) | (Lacking.Contains(self) ? CopyDoubts.Emptied : CopyDoubts.None);
+
     /// <summary>Whether this node is ready for a range move's next step. A node that receives the ranges is ready once it has all their data and has exchanged
     /// with the other replicas since the last step. Any other node is always ready.</summary>
-    public bool IsReady(ReplicaGroup group, NodeId self) =>
-        !group.Receiving.Contains(self) || (!Deletes.IsIncomplete && group.Missing(self, Exchanged, hasLost: false).IsEmpty);
+    public bool IsReady(ReplicaGroup group, NodeId self) => !group.Receiving.Contains(self)
+        || (!Deletes.IsIncomplete && Lacking.IsEmpty && group.Missing(self, Exchanged, hasLost: false).IsEmpty);
 
     /// <summary>Records that an exchange with a peer has ended or is waived. After the last required exchange, this node may serve reads again.</summary>
-    public GroupState WithExchanged(ReplicaGroup group, NodeId self, NodeId other)
+    /// <param name="doubts">What the peer's copy lacked when the exchange began.</param>
+    public GroupState WithExchanged(ReplicaGroup group, NodeId self, NodeId other, CopyDoubts doubts = CopyDoubts.None)
     {
         if (!Deletes.IsIncomplete && !group.IsMoving)
         {
             return this;
         }
 
-        var state = Exchanged.Contains(other) ? this : this with { Exchanged = Exchanged.Add(other) };
-        return state.Deletes.IsIncomplete && state.Missing(group, self).IsEmpty ? state with { Deletes = Deletes.Completed(), Exchanged = group.IsMoving ? state.Exchanged : [] } : state;
+        var state = Deletes.IsIncomplete && other != self ? WithRowsOf(other, doubts) : this;
+        return (Exchanged.Contains(other) ? state : state with { Exchanged = Exchanged.Add(other) }).CompletedIfFilled(group, self);
     }
 
-    /// <summary>Records that this node has lost writes. A sole replica keeps serving reads, since it has no peer to recover the writes from.</summary>
+    /// <summary>Makes the copy complete if it needs no further exchange, and a surviving copy has reached it.</summary>
+    public GroupState CompletedIfFilled(ReplicaGroup group, NodeId self) =>
+        Deletes.IsIncomplete && !HasNoSurvivor && Missing(group, self).IsEmpty ? Completed(group) : this;
+
+    /// <summary>Makes the copy complete with the rows that it has.</summary>
+    public GroupState Completed(ReplicaGroup group) => this with
+    {
+        Deletes = Deletes.Completed(),
+        Exchanged = group.IsMoving ? Exchanged : [],
+        HasNoSurvivor = false,
+    };
+
+    /// <summary>Records that this node has lost writes. A sole replica serves the rows that it has left, since no peer has more.</summary>
     public GroupState WithLoss(NodeId self, long incarnation)
     {
         var lost = this with { Deletes = Deletes.Lost(IndexOf(self), incarnation), Exchanged = [] };
-        return Nodes.Length == 1 ? lost with { Deletes = lost.Deletes.Completed() } : lost;
+        return Nodes.Length == 1 && !HasNoSurvivor ? lost with { Deletes = lost.Deletes.Completed() } : lost;
     }
 
-    /// <summary>Whether, as far as this node knows, the other replicas together have every acknowledged write. True if there are other replicas, and each of
-    /// them that has lost writes has since exchanged with all replicas.</summary>
-    public bool OthersHaveAll(NodeId self)
+    /// <summary>Records that this node has none of the rows. It needs format level 13.</summary>
+    public GroupState Emptied(ReplicaGroup group, NodeId self, long incarnation)
     {
-        var incarnations = Deletes.Cuts.Incarnations();
-        var others = Enumerable.Range(0, Nodes.Length).Where(one => Nodes[one] != self).ToList();
-        return others.Count > 0 && others.All(one =>
-            incarnations[one] == 0 || Enumerable.Range(0, Nodes.Length).All(peer => peer == one || Deletes.Cuts.Of(one, peer) != default));
+        var emptied = this with { HasNoSurvivor = !group.Present.IsEmpty, Lacking = group.Joining.Contains(self) ? [] : [self] };
+        return emptied.WithLoss(self, incarnation);
     }
 
     public void Write(IBufferWriter<byte> destination)
     {
-        destination.WriteByte(ResetAt == Epoch.Zero ? Format : FormatWithReset);
+        var format = HasNoSurvivor || !Lacking.IsEmpty ? FormatWithLack : ResetAt == Epoch.Zero ? Format : FormatWithReset;
+        destination.WriteByte(format);
         destination.WriteByte(Deletes.IsIncomplete ? (byte)1 : (byte)0);
         destination.WriteInt64(Floor.Milliseconds);
         destination.WriteInt64(Deletes.Swept.Milliseconds);
         WriteNodes(Nodes, destination);
         WriteNodes(Exchanged, destination);
         DeletesCodec.Write(Deletes.Cuts, Deletes.Horizon, destination);
-        if (ResetAt != Epoch.Zero)
+        if (format >= FormatWithReset)
         {
             destination.WriteInt64(ResetAt.Value);
+        }
+
+        if (format >= FormatWithLack)
+        {
+            destination.WriteBoolean(HasNoSurvivor);
+            WriteNodes(Lacking, destination);
         }
     }
 
@@ -114,9 +157,9 @@ public sealed record GroupState(ImmutableArray<NodeId> Nodes, GroupDeletes Delet
         var reader = new ByteReader(source);
         var format = reader.ReadByte();
         var incomplete = reader.ReadByte();
-        if (format is not (Format or FormatWithReset) || incomplete > 1)
+        if (format is < Format or > FormatWithLack || incomplete > 1)
         {
-            throw new MalformedDataException($"state of deletes of format {format}; this node reads up to {FormatWithReset}");
+            throw new MalformedDataException($"state of deletes of format {format}; this node reads up to {FormatWithLack}");
         }
 
         var floor = reader.ReadInt64();
@@ -124,10 +167,31 @@ public sealed record GroupState(ImmutableArray<NodeId> Nodes, GroupDeletes Delet
         var nodes = ReadNodes(ref reader);
         var exchanged = ReadNodes(ref reader);
         var (cuts, horizon) = DeletesCodec.Read(ref reader, nodes.Length);
-        var resetAt = format == FormatWithReset ? new Epoch(reader.ReadInt64()) : Epoch.Zero;
+        var resetAt = format >= FormatWithReset ? new Epoch(reader.ReadInt64()) : Epoch.Zero;
+        var hasNoSurvivor = format >= FormatWithLack && reader.ReadBoolean("has no survivor");
+        var lacking = format >= FormatWithLack ? ReadNodes(ref reader) : [];
         reader.ExpectEnd("the state of deletes");
         var deletes = new GroupDeletes(cuts, horizon, new CreationTime(swept), incomplete == 1);
-        return new GroupState(nodes, deletes, new CreationTime(floor), exchanged) { ResetAt = resetAt };
+        return new GroupState(nodes, deletes, new CreationTime(floor), exchanged)
+        {
+            ResetAt = resetAt,
+            HasNoSurvivor = hasNoSurvivor,
+            Lacking = lacking,
+        };
+    }
+
+    /// <summary>
+    /// Notes what a peer had to give. Only the first exchange can find it lacking, since this copy has its earlier rows after that. A peer
+    /// that lacked everything and now lacks nothing has got its store back.
+    /// </summary>
+    private GroupState WithRowsOf(NodeId peer, CopyDoubts doubts)
+    {
+        var lacks = !Exchanged.Contains(peer) && (doubts & (CopyDoubts.Emptied | CopyDoubts.Damaged)) != 0;
+        return this with
+        {
+            HasNoSurvivor = HasNoSurvivor && doubts.HasFlag(CopyDoubts.NoSurvivor),
+            Lacking = lacks ? [.. Lacking.Union([peer])] : HasNoSurvivor && doubts == CopyDoubts.None ? Lacking.Remove(peer) : Lacking,
+        };
     }
 
     private static void WriteNodes(ImmutableArray<NodeId> nodes, IBufferWriter<byte> destination)

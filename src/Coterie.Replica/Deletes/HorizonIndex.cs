@@ -1,16 +1,17 @@
 using Coterie.Cluster.Metadata.View;
 using Coterie.Cluster.Ring;
-using Coterie.Cluster.Transport;
 using Coterie.Model.Deletes;
 using Coterie.Model.Keys;
 using Coterie.Model.Metadata;
+using Coterie.Model.Metadata.Losses;
 using Coterie.Model.Metadata.Ring;
 using Coterie.Model.Threading;
 using Coterie.Model.Time;
+using Coterie.Replica.Tables;
 
 namespace Coterie.Replica.Deletes;
 
-/// <summary>Looks up a table's floor, a token's horizon and whether this node may serve reads, without locking or allocating. Every read and write uses this
+/// <summary>Looks up a table's floor, and a token's horizon and group state, without locking or allocating. Every read and write uses this
 /// index, which is rebuilt when the cluster metadata changes.</summary>
 /// <remarks>All changes here, in <see cref="HorizonStore.States"/> and in <see cref="DataLossState"/> are made under the lock <see cref="Gate"/>. The request
 /// path takes that lock once after each metadata change.</remarks>
@@ -47,13 +48,6 @@ public sealed class HorizonIndex
     /// <summary>Whether the partition is moving to other replicas.</summary>
     public bool IsMoving(StorageId table, Token token) => Of(table, token)?.Group.IsMoving == true;
 
-    /// <summary>Counts the groups that this node is receiving in a range move, and those not yet ready for the next step.</summary>
-    public (int All, int Unready) Receiving()
-    {
-        var receiving = Members().FindAll(entry => !entry.Group.IsHeldBack && entry.Group.Receiving.Contains(_self));
-        return (receiving.Count, receiving.Count(entry => !entry.IsOpen || !entry.State.IsReady(entry.Group, _self)));
-    }
-
     /// <summary>The partition's horizon. Tombstones created before it may be swept, and are left out of replies and comparisons.</summary>
     public CreationTime HorizonOf(StorageId table, Token token) => Of(table, token)?.State.Deletes.Horizon ?? default;
 
@@ -63,7 +57,7 @@ public sealed class HorizonIndex
         var least = Of(table, end)?.State.Deletes.Horizon ?? default;
         foreach (var entry in Of(table)?.Entries ?? [])
         {
-            if (Overlaps(entry, after, end) && entry.State.Deletes.Horizon.CompareTo(least) < 0)
+            if (entry.Group.Overlaps(after, end) && entry.State.Deletes.Horizon.CompareTo(least) < 0)
             {
                 least = entry.State.Deletes.Horizon;
             }
@@ -103,23 +97,6 @@ public sealed class HorizonIndex
     /// <summary>Whether the floors were reset after that epoch, which voids its horizons and the rows read under them.</summary>
     public bool WasResetSince(Epoch epoch) => epoch < _metadata.Current.FloorReset.Epoch;
 
-    /// <summary>Whether this node may serve reads of the partition: it must be a replica, with no lost writes left to recover.</summary>
-    public ReplyStatus AnswersReads(StorageId table, Token token) => Of(table, token) is { } entry ? AnswersReads(entry) : ReplyStatus.Ok;
-
-    /// <summary>Whether this node may serve reads of all tokens above <paramref name="after"/> up to <paramref name="end"/>.</summary>
-    public ReplyStatus AnswersReads(StorageId table, Token after, Token end)
-    {
-        foreach (var entry in Of(table)?.Entries ?? [])
-        {
-            if (AnswersReads(entry) is not ReplyStatus.Ok and var refusal && Overlaps(entry, after, end))
-            {
-                return refusal;
-            }
-        }
-
-        return ReplyStatus.Ok;
-    }
-
     /// <summary>This node's incarnation for the token: it changes with each loss of writes and never repeats. 0 if none.</summary>
     public long IncarnationOf(StorageId table, Token token) =>
         Of(table, token) is { IsMember: true } entry ? entry.State.IncarnationOf(_self) : 0;
@@ -132,16 +109,6 @@ public sealed class HorizonIndex
     /// <summary>The table's replica groups that include this node, each with its state.</summary>
     public IReadOnlyList<(ReplicaGroup Group, GroupState State)> StatesOf(StorageId table) =>
         [.. (Of(table)?.Entries ?? []).Where(entry => entry.IsMember && entry.IsOpen).Select(entry => (entry.Group, entry.State))];
-
-    /// <summary>The table's replica groups in which this node is missing writes, including those that it has not opened yet.</summary>
-    public IEnumerable<ReplicaGroup> IncompleteGroupsOf(StorageId table) =>
-        (Of(table)?.Entries ?? []).Where(entry => entry.IsMember && entry.State.Deletes.IsIncomplete).Select(entry => entry.Group);
-
-    /// <summary>Whether, as far as this node knows, it could lose its store and recover everything from the other replicas.</summary>
-    public bool OthersHaveAll => Members().TrueForAll(entry => entry.State.OthersHaveAll(_self));
-
-    /// <summary>The number of (table, replica group) pairs for which this node is missing writes, and so serves no reads.</summary>
-    public int Incomplete => Members().Count(entry => entry.State.Deletes.IsIncomplete);
 
     /// <summary>For each table, this node's lowest horizon and the pair of replicas whose exchange holds it back.</summary>
     public IReadOnlyList<HorizonLag> Lagging() =>
@@ -161,7 +128,10 @@ public sealed class HorizonIndex
         var deletes = snapshot.Tables.GetValueOrDefault(table.Value);
         var entry = deletes?.Of(token);
         var (leastPlaced, reset) = (snapshot.Metadata.Ring.LeastPlaced, snapshot.Metadata.FloorReset);
-        return new WriteBounds(_self, leastPlaced, reset, deletes?.Rules, deletes?.Floor ?? default, entry?.State, Holds(entry));
+        return new WriteBounds(_self, leastPlaced, reset, deletes?.Rules, deletes?.Floor ?? default, entry?.State, Holds(entry))
+        {
+            IsLost = entry?.RangeState == RangeState.Lost,
+        };
     }
 
     /// <summary>Returns a copy of all group entries, for callers that iterate without the lock.</summary>
@@ -172,6 +142,9 @@ public sealed class HorizonIndex
             return [.. Entries()];
         }
     }
+
+    /// <summary>Like <see cref="All"/>, for the groups that include this node.</summary>
+    internal List<GroupEntry> Members() => All().FindAll(static entry => entry.IsMember);
 
     /// <summary>The groups of this node whose horizons move by time (<see cref="DeletionRules.IsTimed"/>).</summary>
     internal List<GroupEntry> Timed() => Members().FindAll(entry => entry.IsOpen && Of(entry.Table) is { Rules.IsTimed: true });
@@ -209,6 +182,9 @@ public sealed class HorizonIndex
     /// <summary>Returns the token's group entry; null for an unknown table, or before the cluster is bootstrapped.</summary>
     internal GroupEntry? Of(StorageId table, Token token) => Of(table)?.Of(token);
 
+    /// <summary>Returns the table's groups; null for an unknown or a leader-based table.</summary>
+    internal TableDeletes? Of(StorageId table) => CurrentSnapshot().Tables.GetValueOrDefault(table.Value);
+
     /// <exception cref="MalformedDataException">This node does not have the table or the group.</exception>
     internal (GroupEntry Entry, TableDeletes Table) Member(StorageId table, ReplicaGroup group) =>
         Find(table, group.Name) is { IsMember: true, IsOpen: true } entry
@@ -223,13 +199,13 @@ public sealed class HorizonIndex
             return Task.FromException(new IOException("the floors were reset in the meantime"));
         }
 
-        var completes = entry.State.Deletes.IsIncomplete && !state.Deletes.IsIncomplete;
-        entry.State = state;
-        if (completes)
+        // A removed replica is not waited for, so a copy that becomes complete lacks the writes that only such replicas had.
+        if (entry.State.Deletes.IsIncomplete && !state.Deletes.IsIncomplete && _snapshot.Metadata.FormatLevel >= RangeLoss.Since)
         {
-            SpareNewTablesIfComplete();
+            state = state with { Lacking = [.. state.Lacking.Union(entry.Group.Gone.Except(entry.State.Exchanged))] };
         }
 
+        entry.State = state;
         return _store.PutAsync(HorizonStore.KeyOf(entry.Table, entry.Group), state);
     }
 
@@ -237,8 +213,6 @@ public sealed class HorizonIndex
     internal void Reload() => _snapshot = new Snapshot(ClusterMetadata.Empty, []);
 
     private GroupEntry? Find(StorageId table, UInt128 name) => Of(table)?.Entries.FirstOrDefault(entry => entry.Group.Name == name);
-
-    private TableDeletes? Of(StorageId table) => CurrentSnapshot().Tables.GetValueOrDefault(table.Value);
 
     private Snapshot CurrentSnapshot()
     {
@@ -264,7 +238,8 @@ public sealed class HorizonIndex
         }
 
         var before = _snapshot.Tables;
-        var isSameRing = ReferenceEquals(_snapshot.Metadata.Nodes, metadata.Nodes) && ReferenceEquals(_snapshot.Metadata.Ring, metadata.Ring);
+        var isSameRing = ReferenceEquals(_snapshot.Metadata.Nodes, metadata.Nodes) && ReferenceEquals(_snapshot.Metadata.Ring, metadata.Ring)
+            && _snapshot.Metadata.FormatLevel == metadata.FormatLevel;
         var tables = new Dictionary<uint, TableDeletes>();
         foreach (var keyspace in metadata.Stored.Values)
         {
@@ -280,48 +255,37 @@ public sealed class HorizonIndex
                 var same = isSameRing ? before.GetValueOrDefault(table.StorageId.Value) : null;
                 tables[table.StorageId.Value] = same is { Entries.Count: > 0 } && same.Rules == rules && same.Reset == metadata.FloorReset
                     ? same
-                    : new TableDeletes(rules, metadata.FloorReset, Entries(table.StorageId, keyspace.Name, metadata.FloorReset));
+                    : new TableDeletes(rules, metadata.FloorReset, Entries(table.StorageId, keyspace.Name, metadata));
             }
         }
 
-        _snapshot = new Snapshot(metadata, tables);
-        SpareNewTablesIfComplete();
-        return _snapshot;
+        return _snapshot = new Snapshot(metadata, tables);
     }
 
-    /// <summary>
-    /// Once this node has recovered all its lost writes, stores that tables created from now on are not affected by that loss. If this
-    /// waited for the next schema change, a node that was down during that change would treat the new table as lost too.
-    /// </summary>
-    private void SpareNewTablesIfComplete()
-    {
-        if (_losses.MayConcernNewTables && IsComplete(_snapshot))
-        {
-            _losses.SpareFrom(_snapshot.Metadata.NextStorageId);
-        }
-    }
-
-    private List<GroupEntry> Entries(StorageId table, string keyspace, FloorReset reset)
+    private List<GroupEntry> Entries(StorageId table, string keyspace, ClusterMetadata metadata)
     {
         var entries = new List<GroupEntry>();
         var groups = _maps.For(keyspace)?.Groups ?? [];
         foreach (var group in groups)
         {
-            entries.Add(group.Contains(_self) ? OwnEntry(table, group, groups) : new GroupEntry(table, group, GroupState.Fresh(group.Nodes), isMember: false));
+            entries.Add(group.Contains(_self)
+                ? OwnEntry(table, group, groups, needsSurvivor: metadata.FormatLevel >= RangeLoss.Since || _losses.WasEmptied(table))
+                : new GroupEntry(_self, table, group, GroupState.Fresh(group.Nodes)));
         }
 
         // The result need not be stored: a restart derives it again from the stored state and the metadata.
-        entries.ForEach(entry => entry.State = entry.State.After(reset));
+        entries.ForEach(entry => entry.State = entry.State.After(metadata.FloorReset));
         return entries;
     }
 
     /// <summary>Builds the entry of a group that includes this node. If no state is stored for the group, then it has had no exchange yet, the store was lost,
     /// or this node is new to the group.</summary>
-    private GroupEntry OwnEntry(StorageId table, ReplicaGroup group, IReadOnlyList<ReplicaGroup> groups)
+    /// <param name="needsSurvivor">Whether the format level lets an empty copy wait for a surviving one.</param>
+    private GroupEntry OwnEntry(StorageId table, ReplicaGroup group, IReadOnlyList<ReplicaGroup> groups, bool needsSurvivor)
     {
         if (_store.States.TryGetValue(HorizonStore.KeyOf(table, group), out var state))
         {
-            return new GroupEntry(table, group, state, isMember: true);
+            return new GroupEntry(_self, table, group, state);
         }
 
         var tenure = group.Tenure;
@@ -331,20 +295,20 @@ public sealed class HorizonIndex
             // State that this node stored before it left and rejoined is obsolete.
             if ((!joined || past.Began >= joining.Epoch) && _store.States.TryGetValue(HorizonStore.KeyOf(table, past.Name), out state))
             {
-                return new GroupEntry(table, group, state.In(group), isMember: true);
+                return new GroupEntry(_self, table, group, state.In(group));
             }
         }
 
         if (joined && table.Value < joining.Table)
         {
-            return new GroupEntry(table, group, _losses.StateOfNew(group, Now), isMember: true, isOpen: false);
+            return new GroupEntry(_self, table, group, _losses.StateOfNew(group, Now, needsSurvivor), isOpen: false);
         }
 
         // This node may have been down for so many range moves that the metadata has forgotten its group's old name. Treat that as lost writes.
         var isForgotten = tenure.Before.Length == Tenure.BeforeMax && table.Value < tenure.Table
             && HasStateFromBefore(tenure.Before[^1].Began, table, groups);
-        var first = _losses.FirstStateOf(table, group);
-        return new GroupEntry(table, group, isForgotten ? first.WithLoss(_self, Now) : first, isMember: true);
+        var first = _losses.FirstStateOf(table, group, needsSurvivor && !isForgotten);
+        return new GroupEntry(_self, table, group, isForgotten ? first.WithLoss(_self, Now) : first);
     }
 
     /// <summary>
@@ -360,36 +324,6 @@ public sealed class HorizonIndex
     }
 
     private static bool Holds(GroupEntry? entry) => entry is null or { IsMember: true, IsOpen: true };
-
-    private static ReplyStatus AnswersReads(GroupEntry entry) =>
-        !entry.IsMember ? ReplyStatus.Moved : entry.State.Deletes.IsIncomplete ? ReplyStatus.Failed : ReplyStatus.Ok;
-
-    private List<GroupEntry> Members()
-    {
-        using (Gate.Enter())
-        {
-            return [.. Entries().Where(static entry => entry.IsMember)];
-        }
-    }
-
-    /// <summary>Whether this node has recovered its lost writes in all tables of the snapshot. If so, its peers know the same tables, since both sides of an
-    /// exchange have the same epoch. Until then, a table that is new to this node may have existed before its data loss.</summary>
-    private static bool IsComplete(Snapshot snapshot) =>
-        snapshot.Tables.Values.Any(static table => table.Entries.Any(static entry => entry.IsMember && entry.Group.Nodes.Length > 1))
-        && snapshot.Tables.Values.All(static table => table.Entries.All(static entry => !entry.State.Deletes.IsIncomplete));
-
-    private static bool Overlaps(GroupEntry entry, Token after, Token end)
-    {
-        foreach (var range in entry.Group.Ranges)
-        {
-            if (range.Start.Value < end.Value && range.End.Value > after.Value)
-            {
-                return true;
-            }
-        }
-
-        return false;
-    }
 
     private sealed record Snapshot(ClusterMetadata Metadata, Dictionary<uint, TableDeletes> Tables);
 }

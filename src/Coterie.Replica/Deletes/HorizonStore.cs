@@ -68,6 +68,26 @@ internal sealed class HorizonStore(IStorageEngine engine, IStorageWriter writer)
         return _node.PutAsync("last", value);
     }
 
+    /// <summary>
+    /// Reads the first storage id that the loss of the whole store does not affect: 0 if that is not known yet, and null if no such loss is
+    /// recorded.
+    /// </summary>
+    /// <exception cref="MalformedDataException">The stored record is corrupt.</exception>
+    public uint? EmptiedBelow() => _node.Get("store") switch
+    {
+        null => null,
+        { Length: sizeof(uint) } value => BinaryPrimitives.ReadUInt32BigEndian(value),
+        var value => throw new MalformedDataException($"loss of a store of {value.Length} bytes"),
+    };
+
+    /// <exception cref="IOException">The record could not be made durable.</exception>
+    public Task SetEmptiedBelowAsync(uint table)
+    {
+        var value = new byte[sizeof(uint)];
+        BinaryPrimitives.WriteUInt32BigEndian(value, table);
+        return _node.PutAsync("store", value);
+    }
+
     public static string KeyOf(StorageId table, ReplicaGroup group) => KeyOf(table, group.Name);
 
     /// <param name="group">The name of a current or past replica group.</param>

@@ -1,5 +1,7 @@
 using Coterie.Cluster.Metadata.View;
 using Coterie.Cluster.Ring;
+using Coterie.Model.Formats;
+using Coterie.Model.Metadata.Losses;
 using Coterie.Model.Threading;
 using Coterie.Model.Time;
 using Coterie.Storage;
@@ -18,6 +20,7 @@ public sealed class Horizons
     private static readonly TimeSpan ExchangeTimeMax = TimeSpan.FromHours(3);
 
     private readonly NodeId _self;
+    private readonly IMetadataView _metadata;
     private readonly HorizonStore _store;
     private readonly DataLossState _losses;
 
@@ -27,11 +30,13 @@ public sealed class Horizons
     {
         _store = new HorizonStore(engine, writer);
         _store.Load();
-        _self = self;
+        (_self, _metadata) = (self, metadata);
         _losses = new DataLossState(self, _store);
         Index = new HorizonIndex(self, metadata, maps, time, options.ClockSkewMax, _store, _losses);
         Exchanges = new ExchangeLedger(self, Index, _store, time, options.WritesWaitedFor);
     }
+
+    public NodeId Self => _self;
 
     public HorizonIndex Index { get; }
 
@@ -73,7 +78,7 @@ public sealed class Horizons
         {
             state = entry.State;
             var step = TimeSpan.FromMilliseconds(horizon.Milliseconds - state.Deletes.Horizon.Milliseconds);
-            if (step < ExchangeTimeMax && livePeers.Exists(entry.Begun.ContainsKey))
+            if (step < ExchangeTimeMax && entry.Begun.Keys.Any(exchange => livePeers.Contains(exchange.Peer)))
             {
                 return null;
             }
@@ -107,9 +112,67 @@ public sealed class Horizons
     }
 
     /// <summary>Records the loss of the whole store. Call it on the new store, before the node resumes its identity.</summary>
+    /// <param name="level">The cluster's format level. Below 13, an empty copy does not wait for a surviving one.</param>
     /// <exception cref="IOException">The record could not be made durable, so the node must not resume its identity.</exception>
-    public static Task RecordStoreLossAsync(IStorageEngine engine, IStorageWriter writer, long incarnation) =>
-        new HorizonStore(engine, writer).SetLossAsync(new Loss(incarnation, 0));
+    public static async Task RecordStoreLossAsync(IStorageEngine engine, IStorageWriter writer, long incarnation, FormatLevel level)
+    {
+        var store = new HorizonStore(engine, writer);
+        await store.SetLossAsync(new Loss(incarnation, 0));
+        if (level >= RangeLoss.Since)
+        {
+            await store.SetEmptiedBelowAsync(0);
+        }
+    }
+
+    /// <summary>
+    /// Records that this node's losses do not affect the tables that are created from now on. Call it only if the metadata is later than
+    /// any that the lost data had, which holds once the node knows from which epoch it may vote.
+    /// </summary>
+    public void SpareNewTables()
+    {
+        using (Index.Gate.Enter())
+        {
+            _losses.SpareFrom(_metadata.Current.NextStorageId);
+        }
+    }
+
+    /// <inheritdoc cref="DataLossState.WasEmptied"/>
+    public bool WasEmptied(StorageId table)
+    {
+        using (Index.Gate.Enter())
+        {
+            return _losses.WasEmptied(table);
+        }
+    }
+
+    /// <summary>Records that these groups have no rows here, nor has any table that is not known yet. Call it after a recorded loss.</summary>
+    /// <exception cref="IOException">The record could not be made durable.</exception>
+    internal async Task RecordEmptiedAsync(List<GroupEntry> entries)
+    {
+        List<Task> durable;
+        using (Index.Gate.Enter())
+        {
+            // The other groups need a stored state first, or they would count as emptied too.
+            durable = [.. Index.Entries().Where(static entry => entry is { IsMember: true, IsOpen: true }).ToList().Select(Publish)];
+            durable.Add(_losses.RecordEmptied());
+        }
+
+        await Tasks.AllAsync(durable);
+
+        Task Publish(GroupEntry entry) =>
+            Index.Publish(entry, entries.Contains(entry) ? entry.State.Emptied(entry.Group, _self, LastLoss) : entry.State);
+    }
+
+    /// <summary>Changes a group's state, unless a change of the metadata has replaced its entry.</summary>
+    /// <exception cref="IOException">The state could not be made durable.</exception>
+    internal Task ChangeAsync(GroupEntry entry, Func<GroupState, GroupState> change)
+    {
+        using (Index.Gate.Enter())
+        {
+            var isCurrent = entry.IsOpen && Index.Of(entry.Table)?.Entries.Contains(entry) == true;
+            return isCurrent ? Index.Publish(entry, change(entry.State)) : Task.CompletedTask;
+        }
+    }
 
     /// <summary>Stores the states of moved ranges under their current group names, and deletes those under past names.</summary>
     /// <exception cref="IOException">A change could not be made durable.</exception>
@@ -123,11 +186,13 @@ public sealed class Horizons
             durable.AddRange(present.Where(pair => pair.Value is { IsMember: true, IsOpen: true, Group.Tenure.Name: var tenure } && tenure != 0 && !_store.States.ContainsKey(pair.Key))
                 .Select(pair => Index.Publish(pair.Value, pair.Value.State)).ToList());
 
-            // If all previous replicas are gone, a new replica has no peer to exchange with. Mark it as filled here, since no exchange ever will.
-            durable.AddRange(present.Values.Where(entry =>
-                entry is { IsMember: true, IsOpen: true, Group.IsMoving: true, State.Deletes.IsIncomplete: true }
-                && entry.State.Missing(entry.Group, _self).IsEmpty)
-                .Select(entry => Index.Publish(entry, entry.State with { Deletes = entry.State.Deletes.Completed() })).ToList());
+            // If the replicas that a copy still waits for are gone, mark it as filled here, since no exchange ever will.
+            durable.AddRange((
+                from entry in present.Values
+                where entry is { IsMember: true, IsOpen: true, Group.IsMoving: true }
+                let filled = entry.State.CompletedIfFilled(entry.Group, _self)
+                where !ReferenceEquals(filled, entry.State)
+                select Index.Publish(entry, filled)).ToList());
             past = [.. _store.States.Keys.Where(key => !present.ContainsKey(key) && HorizonStore.TableOf(key) is { } table && Index.IsLive(table))];
             past.ForEach(_store.Forget);
         }

@@ -1,11 +1,13 @@
 using Coterie.Cluster.Ring;
 using Coterie.Model.Deletes;
+using Coterie.Model.Messages;
 using Coterie.Model.Time;
+using Coterie.Replica.Tables;
 
 namespace Coterie.Replica.Deletes;
 
 /// <summary>The state of one table's replica group. Requests read it without a lock; it changes under the lock of <see cref="HorizonIndex"/>.</summary>
-internal sealed class GroupEntry(StorageId table, ReplicaGroup group, GroupState state, bool isMember, bool isOpen = true)
+internal sealed class GroupEntry(NodeId self, StorageId table, ReplicaGroup group, GroupState state, bool isOpen = true)
 {
     /// <summary>
     /// Invariant: once requests can see the entry, only <c>HorizonIndex.Publish</c> changes this, and it also stores the new state.
@@ -19,7 +21,9 @@ internal sealed class GroupEntry(StorageId table, ReplicaGroup group, GroupState
     public ReplicaGroup Group { get; } = group;
 
     /// <summary>True if this node is one of the group's replicas.</summary>
-    public bool IsMember { get; } = isMember;
+    public bool IsMember { get; } = group.Contains(self);
+
+    public RangeState RangeState => IsMember ? State.RangeStateOf(Group, self) : RangeState.Absent;
 
     /// <summary>
     /// False if this node is new to the group and may still have rows from an earlier tenure. It accepts no data until those are deleted
@@ -41,16 +45,20 @@ internal sealed class GroupEntry(StorageId table, ReplicaGroup group, GroupState
     /// <summary>The latest exchange with each peer, until it ends.</summary>
     /// <remarks>
     /// Invariant: only this exchange can end, and only if no replica's incarnation has changed since it began. It raises no cut if a
-    /// pending Paxos proposal held its floor back.
+    /// pending Paxos proposal held its floor back. A pair has one driver, but a damaged replica drives a second exchange beside it.
     /// </remarks>
-    public Dictionary<NodeId, BegunExchange> Begun { get; } = [];
+    public Dictionary<(NodeId Peer, bool IsDriver), BegunExchange> Begun { get; } = [];
 
     /// <summary>The floor of the last exchange that has ended with each peer. It is not stored, so it is empty after a start.</summary>
     public Dictionary<NodeId, CreationTime> ComparedBefore { get; } = [];
 }
 
-/// <summary>A running exchange. <c>Counts</c>: it can recover lost writes. <c>IsHeld</c>: a pending Paxos proposal kept the floor from rising.</summary>
-internal sealed record BegunExchange(CreationTime At, PairCuts Cuts, bool Counts, bool IsHeld);
+/// <summary>A running exchange. <c>Counts</c>: it can recover lost writes. <c>IsHeld</c>: it must not be recorded as finished.</summary>
+internal sealed record BegunExchange(CreationTime At, PairCuts Cuts, bool Counts, bool IsHeld, CopyDoubts PeerDoubts)
+{
+    /// <summary>Whether the replicas have the same incarnations in these cuts as when the exchange began.</summary>
+    public bool IsOf(PairCuts now) => now.Incarnations().AsSpan().SequenceEqual(Cuts.Incarnations().AsSpan());
+}
 
 /// <summary>One table's replica groups, indexed by token for the request path. Immutable except for the entries' states.</summary>
 internal sealed class TableDeletes

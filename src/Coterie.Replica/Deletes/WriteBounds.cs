@@ -12,6 +12,9 @@ namespace Coterie.Replica.Deletes;
 internal readonly record struct WriteBounds(
     NodeId Self, Epoch LeastPlaced, FloorReset Reset, DeletionRules? Rules, CreationTime Floor, GroupState? State, bool HoldsRange)
 {
+    /// <summary>Whether all copies of the token's range are lost.</summary>
+    public bool IsLost { get; init; }
+
     /// <summary>The horizons of the token's replica group.</summary>
     public GroupDeletes? Group => State?.Deletes;
 }

@@ -67,6 +67,17 @@ public sealed class LocalState(IStorageEngine engine, IStorageWriter writer)
 
     internal Task SetStoreHistoryAsync(byte[] history) => _area.PutAsync("store-history", history);
 
+    /// <summary>The encoded position of the member's previous store; null if no witness has remembered one.</summary>
+    internal byte[]? PreviousStore() => _area.Get("previous-store");
+
+    internal Task SetPreviousStoreAsync(byte[] position) => _area.PutAsync("previous-store", position);
+
+    /// <summary>Whether the store was lost and put back, and is to be taken into service at the next start.</summary>
+    internal bool IsPutBack() => _area.Get("put-back") is not null;
+
+    internal Task SetPutBackAsync(bool isPutBack) =>
+        isPutBack ? _area.PutAsync("put-back", new byte[] { 1 }) : _area.DeleteAsync("put-back");
+
     /// <summary>Whether the store took writes while a witness had not been asked about it.</summary>
     internal bool HasUncheckedWrites() => _area.Get("unchecked-writes") is not null;
 

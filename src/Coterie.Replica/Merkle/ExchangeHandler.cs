@@ -1,7 +1,10 @@
 using Coterie.Cluster.Ring;
 using Coterie.Cluster.Transport;
+using Coterie.Model.Keys;
 using Coterie.Model.Messages;
+using Coterie.Model.Metadata.Losses;
 using Coterie.Model.Wire;
+using Coterie.Replica.Damage;
 using Coterie.Replica.Deletes;
 using Microsoft.Extensions.Logging;
 
@@ -11,6 +14,9 @@ namespace Coterie.Replica.Merkle;
 public sealed class ExchangeHandler(
     Horizons horizons, Sweeps sweeps, LiveTables tables, MerkleCounters counters, ILogger<ExchangeHandler> logger) : IRequestHandler
 {
+    /// <summary>The rows that cannot be read, and that exchanges leave out.</summary>
+    public UnreadableRanges? Unreadable { get; init; }
+
     public void Handle(in Request request)
     {
         try
@@ -46,7 +52,7 @@ public sealed class ExchangeHandler(
             switch (verb)
             {
                 case Verb.TreeBegin:
-                    body = await BeginAsync(exchange, group, epoch);
+                    body = await BeginAsync(exchange, group, epoch, isDriver: from == horizons.Self);
                     status = ReplyStatus.Ok;
                     break;
                 case Verb.TreeBarrier:
@@ -54,7 +60,8 @@ public sealed class ExchangeHandler(
                     status = ReplyStatus.Ok;
                     break;
                 default:
-                    var counts = await horizons.Exchanges.EndAsync(exchange.Table, group, exchange.Peer, exchange.Begun, exchange.IsEarly);
+                    var counts = await horizons.Exchanges.EndAsync(
+                        exchange.Table, group, exchange.Peer, exchange.Begun, exchange.IsEarly, isDriver: from == horizons.Self);
                     status = counts ? ReplyStatus.Ok : ReplyStatus.Failed;
                     break;
             }
@@ -77,13 +84,23 @@ public sealed class ExchangeHandler(
         reply.Send(status, body);
     }
 
-    private async Task<byte[]> BeginAsync(ExchangeRequest exchange, ReplicaGroup group, Epoch epoch)
+    private async Task<byte[]> BeginAsync(ExchangeRequest exchange, ReplicaGroup group, Epoch epoch, bool isDriver)
     {
         var state = await horizons.Exchanges.BeginAsync(
-            exchange.Table, group, exchange.Peer, exchange.Begun, exchange.Cuts, exchange.Horizon, epoch, exchange.IsEarly);
+            exchange.Table, group, exchange.Peer, exchange.Begun, exchange.Cuts, exchange.Horizon, epoch, exchange.IsEarly,
+            exchange.PeerDoubts, isDriver);
         var isSwept = await sweeps.IsSweptAsync(exchange.Table, group, state.Deletes.Horizon, state.ResetAt);
-        var isTooSoon = horizons.Exchanges.IsTooSoon(exchange.Table, group, exchange.Peer);
-        return new ExchangeReply(isSwept, state.Deletes.IsIncomplete, isTooSoon, state.Deletes.Cuts, state.Deletes.Horizon).ToBytes();
+        var isDamaged = Unreadable is { IsEmpty: false }
+            && group.Ranges.Any(span => Unreadable.Overlap(KeyRange.OfTokens(exchange.Table, span.Start, span.End)));
+
+        // If the peer cannot be told that rows are left out, the exchange must not count for its move.
+        var mayTell = tables.FormatLevel >= RangeLoss.Since;
+        var isTooSoon = horizons.Exchanges.IsTooSoon(exchange.Table, group, exchange.Peer, isDriver)
+            || (isDamaged && !mayTell && group.Receiving.Contains(exchange.Peer));
+        return new ExchangeReply(isSwept, state.Deletes.IsIncomplete, isTooSoon, state.Deletes.Cuts, state.Deletes.Horizon)
+        {
+            Doubts = state.DoubtsOf(horizons.Self) | (isDamaged && mayTell ? CopyDoubts.Damaged : CopyDoubts.None),
+        }.ToBytes();
     }
 
     /// <summary>Finds the exchange's replica group. Null if a range move has changed the group, or this node does not accept its data yet.</summary>

@@ -88,7 +88,9 @@ public sealed class MutationHandler : IRequestHandler
         {
             WriteVerdict.NoTable => (_counters.Stale, ReplyStatus.Stale),
             WriteVerdict.Moved => (_counters.Stale, ReplyStatus.Moved),
-            WriteVerdict.Deferred when origin.Kind == OriginKind.Replay => (_counters.Overloaded, ReplyStatus.Incomplete),
+            WriteVerdict.Deferred or WriteVerdict.Lost when origin.Kind == OriginKind.Replay =>
+                (_counters.Overloaded, ReplyStatus.Incomplete),
+            WriteVerdict.Lost => (_counters.MutationsFailed, ReplyStatus.Failed),
             WriteVerdict.Deferred => (_counters.Overloaded, ReplyStatus.Overloaded),
             WriteVerdict.OutdatedRepair => (_counters.RepairsRefused, ReplyStatus.Stale),
             _ => (_counters.MutationsTooOld, ReplyStatus.Stale),

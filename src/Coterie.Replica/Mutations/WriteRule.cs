@@ -19,6 +19,9 @@ internal enum WriteVerdict : byte
     /// <summary>This replica must recover its lost writes before it can tell whether the mutation is too old.</summary>
     Deferred,
 
+    /// <summary>All copies of the range are lost. Its rows may still be put back, so it takes no others meanwhile.</summary>
+    Lost,
+
     /// <summary>The mutation could bring back deleted data, and will never be allowed.</summary>
     TooOld,
 
@@ -50,6 +53,11 @@ internal static class WriteRule
         if (!bounds.HoldsRange || (needsPlacement && origin.Epoch < bounds.LeastPlaced))
         {
             return WriteVerdict.Moved;
+        }
+
+        if (bounds.IsLost && origin.Kind is OriginKind.Write or OriginKind.Replay)
+        {
+            return WriteVerdict.Lost;
         }
 
         if (bounds.Rules is not { } rules)

@@ -4,6 +4,7 @@ using Coterie.Model.Consistency;
 using Coterie.Model.Keys;
 using Coterie.Model.Mutations;
 using Coterie.Model.Reads;
+using Coterie.Replica.Completeness;
 using Coterie.Replica.Mutations;
 using Coterie.Replica.Paxos.State;
 using Coterie.Storage;
@@ -184,7 +185,7 @@ public sealed class PaxosHandler : IRequestHandler
         // A dropped table takes part, so that its accepted proposals are finished. Its rows cannot be read, and it accepts no new proposal.
         var refusal = !Parts.Tables.Keeps(table) ? ReplyStatus.Stale
             : Parts.Engine.Format < StorageAreas.PaxosSince ? ReplyStatus.Failed
-            : Parts.Horizons.AnswersReads(table, token);
+            : RangeStates.AnswerTo(Parts.Ranges.Of(table, token));
         if (refusal != ReplyStatus.Ok)
         {
             request.Reply.Send(refusal, []);

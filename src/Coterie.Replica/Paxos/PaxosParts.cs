@@ -1,6 +1,7 @@
 using Coterie.Cluster.Membership;
 using Coterie.Cluster.Transport;
 using Coterie.Model.Formats;
+using Coterie.Replica.Completeness;
 using Coterie.Replica.Deletes;
 using Coterie.Replica.Mutations;
 using Coterie.Replica.Outliers;
@@ -38,6 +39,8 @@ public sealed record PaxosParts
     public required LiveTables Tables { get; init; }
 
     public required HorizonIndex Horizons { get; init; }
+
+    public required RangeStates Ranges { get; init; }
 
     public required PaxosAmnesia Memory { get; init; }
 

@@ -3,6 +3,7 @@ using Coterie.Model.Keys;
 using Coterie.Model.Metadata;
 using Coterie.Model.Time;
 using Coterie.Replica.Paxos.State;
+using Coterie.Replica.Tables;
 using Coterie.Storage;
 
 namespace Coterie.Replica.Paxos;
@@ -37,7 +38,9 @@ public sealed class PaxosRecovery(PaxosHandler handler, PaxosParts parts, Func<I
         for (var attempts = 0; parts.Memory.IsLost;)
         {
             await Task.Delay(Backoff.After(attempts), parts.Time, Stopping);
-            if (parts.Horizons.Incomplete == 0 && parts.Engine.Format >= StorageAreas.PaxosSince)
+            var awaitsRows = parts.Ranges.Held().Exists(static range =>
+                range is { IsLeaderBased: false, State: RangeState.Filling or RangeState.Recovering });
+            if (!awaitsRows && parts.Engine.Format >= StorageAreas.PaxosSince)
             {
                 await RecoverOnceAsync();
                 attempts++;

@@ -98,7 +98,11 @@ internal sealed class GroupMember : IAsyncDisposable
             {
                 var core = _context.Core;
                 return new GroupStatus(
-                    _context.Group, core.Role, core.Term, _context.Leader, core.Log.Committed, State.Applied, core.Log.Bytes, _driver.LeaderChanges, core.IsPassive, _context.IsClosed);
+                    _context.Group, core.Role, core.Term, _context.Leader, core.Log.Committed, State.Applied, core.Log.Bytes, _driver.LeaderChanges, core.IsPassive, _context.IsClosed)
+                {
+                    Loss = _restore.Loss,
+                    MemberId = MemberId,
+                };
             }
         }
     }
@@ -398,6 +402,7 @@ internal sealed class GroupMember : IAsyncDisposable
                 return;
             }
 
+            _restore.LogChanged();
             _driver.Run();
         }
 

@@ -7,6 +7,8 @@ using Coterie.Model.Metadata;
 using Coterie.Model.Threading;
 using Coterie.Replica.RaftGroups.Parts;
 using Coterie.Replica.RaftGroups.Store;
+using Coterie.Replica.Tables;
+using Coterie.Storage;
 
 namespace Coterie.Replica.RaftGroups;
 
@@ -56,14 +58,6 @@ public sealed class GroupMembers : ILeaderView, IAsyncDisposable
     }
 
     public IReadOnlyList<GroupStatus> Status() => [.. _members.OrderBy(static one => one.Key).Select(static one => one.Value.Status)];
-
-    /// <summary>This node's groups whose rows are missing here. Unlike <see cref="Status"/>, it includes those with no running member.</summary>
-    public IReadOnlyList<ReplicaGroup> Closed() =>
-    [
-        .. _parts.GroupTables.Groups()
-            .Where(group => _parts.Closed.Contains(group.Id) && group.Roster.Has(_parts.Self))
-            .DistinctBy(static group => group.Id),
-    ];
 
     public NodeId? LeaderOf(GroupId group) => Find(group)?.Leader;
 
@@ -181,7 +175,7 @@ public sealed class GroupMembers : ILeaderView, IAsyncDisposable
         }
 
         await member.DisposeAsync();
-        _parts.Closed.Set(group, isClosed: true);
+        _parts.States.Set(group, RangeState.Recovering);
         await discard();
         using (_gate.Enter())
         {
@@ -273,16 +267,10 @@ public sealed class GroupMembers : ILeaderView, IAsyncDisposable
                 {
                     known.Regroup(group, _parts.GroupTables.DividedSince(group.Id));
                 }
-                else if (group.Id != _startingOver && HasJoined(group))
+                else if (group.Id != _startingOver && TryStart(group) is { } started)
                 {
-                    members.Add(group.Id, new GroupMember(_parts, _messages, group, WakeUp, Follow));
-                    GroupLog.Joined(_parts.Logger, group.Id, group.Nodes.Length);
+                    members.Add(group.Id, started);
                     hasNew = true;
-                }
-                else if (_parts.LastLoss > 0 && group.Roster.HasBegun)
-                {
-                    // After a loss the rows are missing here even before the member starts, and reads may already come to this node.
-                    _parts.Closed.Set(group.Id, isClosed: true);
                 }
             }
 
@@ -290,6 +278,7 @@ public sealed class GroupMembers : ILeaderView, IAsyncDisposable
             {
                 members.Remove(group);
                 _left.Add(member.DisposeAsync().AsTask());
+                _parts.States.Set(group, RangeState.Absent);
                 GroupLog.Left(_parts.Logger, group);
             }
 
@@ -301,6 +290,33 @@ public sealed class GroupMembers : ILeaderView, IAsyncDisposable
                 BeginTicks();
             }
         }
+    }
+
+    /// <summary>Starts the group's member. Returns null if this node has not joined the group yet, or cannot read its log.</summary>
+    private GroupMember? TryStart(ReplicaGroup group)
+    {
+        try
+        {
+            if (HasJoined(group))
+            {
+                var member = new GroupMember(_parts, _messages, group, WakeUp, Follow);
+                GroupLog.Joined(_parts.Logger, group.Id, group.Nodes.Length);
+                return member;
+            }
+
+            if (_parts.LastLoss > 0 && group.Roster.HasBegun)
+            {
+                _parts.States.Set(group.Id, RangeState.Recovering);
+            }
+        }
+        catch (StorageCorruptException damage)
+        {
+            // The rest of the store is still served, and may be the only copy of its rows.
+            GroupLog.LogDamaged(_parts.Logger, group.Id, damage.Message);
+            _parts.States.Set(group.Id, RangeState.Recovering);
+        }
+
+        return null;
     }
 
     private void OnLiveness(NodeId node, bool isAlive)

@@ -11,4 +11,11 @@ namespace Coterie.Replica.RaftGroups;
 /// <param name="IsPassive">True if the member lost its disk, and does not count toward a quorum until it has recovered.</param>
 /// <param name="IsClosed">True if rows are missing here, so that reads are refused.</param>
 public readonly record struct GroupStatus(
-    ReplicaGroup Group, RaftRole Role, long Term, NodeId? Leader, long Committed, long Applied, long LogBytes, long LeaderChanges, bool IsPassive, bool IsClosed);
+    ReplicaGroup Group, RaftRole Role, long Term, NodeId? Leader, long Committed, long Applied, long LogBytes, long LeaderChanges, bool IsPassive, bool IsClosed)
+{
+    /// <inheritdoc cref="Restore.MemberRestore.Loss"/>
+    public GroupLoss Loss { get; init; }
+
+    /// <summary>The member's id in the group's log.</summary>
+    public int MemberId { get; init; }
+}

@@ -4,13 +4,16 @@ using Coterie.Cluster.Transport;
 using Coterie.Model.Messages;
 using Coterie.Model.Wire;
 using Coterie.Replica.RaftGroups.Parts;
+using Coterie.Replica.Tables;
 using Coterie.Storage;
 using Microsoft.Extensions.Logging;
 
 namespace Coterie.Replica.RaftGroups.Restore;
 
 /// <summary>Serves Raft members that are behind the compacted log or lost their disks: pages of rows, and this member's term.</summary>
-public sealed class RestoreHandler(GroupMembers members, GroupTables tables, ClosedGroups closed, IStorageEngine engine, ReplicaCounters counters, ILogger<RestoreHandler> logger) : IRequestHandler
+public sealed class RestoreHandler(
+    GroupMembers members, GroupTables tables, MemberStates states, IStorageEngine engine, ReplicaCounters counters,
+    ILogger<RestoreHandler> logger) : IRequestHandler
 {
     public StepSizes Steps { get; init; } = StepSizes.Default;
 
@@ -92,7 +95,8 @@ public sealed class RestoreHandler(GroupMembers members, GroupTables tables, Clo
 
     /// <summary>The highest timestamp of the group's rows. Null if rows are missing here, or if the requester sees other ranges due to a split.</summary>
     private long? StampFor(in RowsRequest asked, Epoch placed) =>
-        tables.HasPartsAsOf(asked.Group, placed) && !tables.PendingChildren(asked.Group).Exists(part => closed.Contains(part.Id))
+        tables.HasPartsAsOf(asked.Group, placed)
+        && tables.PendingChildren(asked.Group).TrueForAll(part => states.Of(part.Id) is RangeState.Absent or RangeState.Complete)
             ? members.Find(asked.Group)?.Source.StampIfApplied(asked.Least) : null;
 
     /// <summary>Reads a page of rows. Returns the key to continue from, or null after the last page.</summary>

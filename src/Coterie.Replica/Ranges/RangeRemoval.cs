@@ -12,11 +12,13 @@ internal sealed class RangeRemoval(KeyRange range, Action<KeyRange> evict) : Awa
 
     public override bool MayUseReserve => true;
 
-    public override void AppendTo(StorageBatch batch)
+    public static void Add(StorageBatch batch, KeyRange keys)
     {
-        batch.DeleteRange(StorageArea.Data, range.Lower, range.Upper);
-        PartitionStates.Remove(range, batch);
+        batch.DeleteRange(StorageArea.Data, keys.Lower, keys.Upper);
+        PartitionStates.Remove(keys, batch);
     }
+
+    public override void AppendTo(StorageBatch batch) => Add(batch, range);
 
     public override void Completed(WriteResult result)
     {

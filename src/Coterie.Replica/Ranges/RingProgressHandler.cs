@@ -3,12 +3,12 @@ using Coterie.Cluster.Ring.Moves;
 using Coterie.Cluster.Transport;
 using Coterie.Model.Metadata.Ring;
 using Coterie.Model.Wire;
-using Coterie.Replica.Deletes;
+using Coterie.Replica.Completeness;
 
 namespace Coterie.Replica.Ranges;
 
 /// <summary>Reports this node's progress in receiving moving ranges: their rows and, in the last step, their Paxos state.</summary>
-public sealed class RingProgressHandler(IMetadataView metadata, HorizonIndex horizons) : IRequestHandler
+public sealed class RingProgressHandler(IMetadataView metadata, RangeStates ranges) : IRequestHandler
 {
     private long _paxos;
 
@@ -20,7 +20,7 @@ public sealed class RingProgressHandler(IMetadataView metadata, HorizonIndex hor
     private RingProgress Progress()
     {
         var ring = metadata.Current.Ring;
-        var (all, unready) = horizons.Receiving();
+        var (all, unready) = ranges.Receiving();
         var lacksPaxos = all > 0 && ring.Change?.Step == RingStep.Joint && Volatile.Read(ref _paxos) < ring.Epoch.Value;
         return new RingProgress(ring.Epoch, all, unready + (lacksPaxos ? 1 : 0));
     }

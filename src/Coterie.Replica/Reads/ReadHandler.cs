@@ -3,10 +3,10 @@ using Coterie.Model.Pooling;
 using Coterie.Model.Reads;
 using Coterie.Model.Time;
 using Coterie.Model.Wire;
+using Coterie.Replica.Completeness;
 using Coterie.Replica.Deletes;
 using Coterie.Replica.Outliers;
 using Coterie.Replica.Paxos;
-using Coterie.Replica.RaftGroups;
 using Coterie.Replica.Reads.Isolation;
 using Coterie.Storage;
 using Coterie.Storage.Cache;
@@ -26,7 +26,7 @@ public sealed class ReadHandler : IRequestHandler
     private readonly IStorageEngine _engine;
     private readonly LiveTables _tables;
     private readonly HorizonIndex _horizons;
-    private readonly ClosedGroups _closed;
+    private readonly RangeStates _ranges;
     private readonly PendingProposals _pendingProposals;
     private readonly PartitionOutliers _outliers;
     private readonly TimeProvider _time;
@@ -38,7 +38,7 @@ public sealed class ReadHandler : IRequestHandler
         ReplicaContext replica, ReadGuards guards, IStorageEngine engine, RowCache rows, TombstoneCache notes, ILogger<ReadHandler> logger)
     {
         (_tables, _horizons, _outliers, _counters, _time) = replica;
-        (_closed, _pendingProposals) = (guards.Closed, guards.PendingProposals);
+        (_ranges, _pendingProposals) = (guards.Ranges, guards.PendingProposals);
         _engine = engine;
         _logger = logger;
         Snapshots = new ReadSnapshots(engine, notes, _time);
@@ -125,10 +125,9 @@ public sealed class ReadHandler : IRequestHandler
         ? _horizons.HorizonOf(command.Table, command.Token)
         : _horizons.HorizonOf(command.Table, command.Token, command.EndToken);
 
-    /// <summary>Whether the read covers a Raft group whose rows are missing here.</summary>
-    internal bool IsClosed(in ReadCommandReader command) => command.IsSingle
-        ? _closed.Contains(command.Table, command.Token)
-        : _closed.Contains(command.Table, command.Token, command.EndToken);
+    /// <summary>Whether this node may serve the read: all its ranges must be complete here.</summary>
+    internal ReplyStatus AnswersReads(in ReadCommandReader command) => RangeStates.AnswerTo(
+        command.IsSingle ? _ranges.Of(command.Table, command.Token) : _ranges.Of(command.Table, command.Token, command.EndToken));
 
     internal void Return(ReadWork work) => _pool.Return(work);
 
@@ -238,11 +237,6 @@ public sealed class ReadHandler : IRequestHandler
         work.Cancel();
         return false;
     }
-
-    private ReplyStatus AnswersReads(in ReadCommandReader command) =>
-        IsClosed(command) ? ReplyStatus.Failed
-        : command.IsSingle ? _horizons.AnswersReads(command.Table, command.Token)
-        : _horizons.AnswersReads(command.Table, command.Token, command.EndToken);
 
     private ReplyStatus Examine(ReadOnlySpan<byte> body, NodeId from, out bool tryInline)
     {

@@ -85,10 +85,10 @@ internal sealed class ReadWork(ReadHandler owner, IStorageEngine engine, ReadSou
                 return status;
             }
 
-            if (owner.IsClosed(command))
+            if (owner.AnswersReads(command) is not ReplyStatus.Ok and var refusal)
             {
-                // The rows were removed for a fetch while this read was queued or running.
-                return ReplyStatus.Failed;
+                // The rows were removed, for a fetch or after a move, while this read was queued or running.
+                return refusal;
             }
 
             Prepare(head);

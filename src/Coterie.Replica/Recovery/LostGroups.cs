@@ -9,7 +9,7 @@ namespace Coterie.Replica.Recovery;
 internal sealed class LostGroups(ClusterMetadata metadata, LeaderLayout layout, IReadOnlyDictionary<NodeId, StoreReport> reports)
 {
     /// <summary>How far a restart raises the term: beyond any that the lost members can have reached on their own.</summary>
-    private const long TermsAhead = 1_000_000;
+    public const long TermsAhead = 1_000_000;
 
     private readonly ILookup<GroupId, (NodeId Node, GroupCopy Copy)> _copies = reports
         .SelectMany(static report => report.Value.Copies.Select(copy => (Node: report.Key, Copy: copy)))

@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using Coterie.Cluster;
 using Coterie.Cluster.Metadata.View;
-using Coterie.Cluster.Transport;
 using Coterie.Model.Metadata;
 using Coterie.Model.Metadata.Ring;
 
@@ -13,7 +12,6 @@ namespace Coterie.Replica.Recovery;
 /// </summary>
 public sealed class MajorityRecovery(ClusterContext cluster, IMetadataChanger changer)
 {
-    private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan MaxWait = TimeSpan.FromMinutes(1);
 
@@ -97,7 +95,8 @@ public sealed class MajorityRecovery(ClusterContext cluster, IMetadataChanger ch
             return $"it waits for {Labels(awaited)}";
         }
 
-        return plan.Restart() is { } restart ? await TryChangeAsync(restart) : null;
+        // The restart comes first, because it must directly follow the survey.
+        return await TryChangesAsync([.. new MetadataChange?[] { plan.Restart(), plan.Acceptance() }.OfType<MetadataChange>()]);
     }
 
     /// <returns>Why one of the changes failed; null if none did.</returns>
@@ -130,32 +129,8 @@ public sealed class MajorityRecovery(ClusterContext cluster, IMetadataChanger ch
     private async Task<RecoveryPlan> SurveyAsync(ImmutableSortedSet<NodeId> gone, bool isConfirmed)
     {
         var metadata = cluster.Metadata.Current;
-        var asked = metadata.Nodes.Keys.Except(gone.Union(metadata.Ring.Gone)).Where(cluster.Liveness.IsAlive)
-            .Select(node => (node, AskAsync(node, isConfirmed))).ToList();
-        var reports = new SortedDictionary<NodeId, StoreReport>();
-        foreach (var (node, answer) in asked)
-        {
-            if (await answer is { } report)
-            {
-                reports.Add(node, report);
-            }
-        }
-
+        var reports = await StoreSurvey.AskAsync(cluster, metadata.Nodes.Keys.Except(gone.Union(metadata.Ring.Gone)), isConfirmed);
         return new RecoveryPlan(metadata, gone, reports, cluster.Time.GetUtcNow());
-    }
-
-    private async Task<StoreReport?> AskAsync(NodeId node, bool isConfirmed)
-    {
-        byte[] body = [isConfirmed ? (byte)1 : (byte)0];
-        var reply = await cluster.Messenger.AskAsync(node, Verb.StoreSurvey, body, AnswerTimeout, CancellationToken.None);
-        try
-        {
-            return reply.Status == ReplyStatus.Ok ? StoreReport.Read(reply.Body) : null;
-        }
-        catch (MalformedDataException)
-        {
-            return null;
-        }
     }
 
     private string Labels(IEnumerable<NodeId> nodes) =>

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Coterie.Model.Consistency;
 using Coterie.Model.Metadata;
+using Coterie.Model.Metadata.Losses;
 using Coterie.Model.Metadata.Ring;
 using Coterie.Model.Schema;
 
@@ -52,12 +53,19 @@ internal sealed class RecoveryPlan
         ? null
         : new RestartGroups(_metadata.Epoch, _sources, [.. _unfenced.Select(node => (node, _reports[node].LostAt!.Value))]);
 
+    /// <summary>The entry that accepts the loss of the tables that the report lists as lost; null if it would change nothing.</summary>
+    public ChangeLosses? Acceptance()
+    {
+        var tables = LostKeyspaces().Where(_metadata.Keyspaces.ContainsKey).SelectMany(name => _metadata.Keyspaces[name].TablesInUse);
+        var lost = _metadata.Nodes.Keys.Except(_reports.Keys.Except(_emptied));
+        var change = new ChangeLosses([new(LossKind.Accepted, [.. lost], [.. tables.Select(static table => table.StorageId.Value)])], []);
+        return _metadata.FormatLevel >= change.LeastLevel && MetadataTransition.Apply(_metadata, change).Changed ? change : null;
+    }
+
     public RecoveryReport Report()
     {
         var voting = _reports.Keys.Except(Removal.Forgotten).Count(node => _metadata.Voters.Contains(_metadata.Nodes[node].PeerAddress));
         var stopped = TablesOf(_layout.KeyspacesOf(_sources.Select(static source => source.Group)));
-        var empty = _sources.Where(source => !source.HasCopy && !IsInParent(source)).Select(static source => source.Group);
-        var lost = _layout.KeyspacesOf(empty).Union(_metadata.Keyspaces.Values.Where(HasLostRange).Select(static one => one.Name));
         return new RecoveryReport(
             LacksVoters: voting < ReplicaCounts.Majority(_metadata.Voters.Length),
             Groups: _sources.Length,
@@ -66,7 +74,7 @@ internal sealed class RecoveryPlan
             Silent: Ids(Silent),
             Starting: Ids(_reports.Keys.Where(node => _reports[node].Epoch != _metadata.Epoch && _reports[node].LostAt is not null)),
             StoppedTables: Names(stopped),
-            LostTables: Names(TablesOf(lost)),
+            LostTables: Names(TablesOf(LostKeyspaces())),
             Feeds: Names(stopped.Where(static table => table.Feed is not null)),
             Streams: Names(stopped.Where(static table => table is { Feed: null, Feeds: [.., { Options.IsOn: true }] })));
     }
@@ -83,12 +91,18 @@ internal sealed class RecoveryPlan
 
     private static List<string> Names(IEnumerable<TableSchema> tables) => [.. tables.Select(static one => $"{one.Keyspace}.{one.Name}")];
 
+    private IEnumerable<string> LostKeyspaces()
+    {
+        var empty = _sources.Where(source => !source.HasCopy && !IsInParent(source)).Select(static source => source.Group);
+        return _layout.KeyspacesOf(empty).Union(_metadata.Keyspaces.Values.Where(HasLostRange).Select(static one => one.Name));
+    }
+
     private bool IsInParent(GroupSource source) => _layout.Groups[source.Group] is { HasBegun: false, Parent.Group: var parent }
         && _sources.Any(other => other.Group == parent && other.HasCopy);
 
     /// <summary>
     /// Whether the keyspace has a range without an intact replica, other than in the groups that are to restart. This also finds a Raft
-    /// group whose members were all emptied, and which has started again by itself without rows.
+    /// group whose members were all emptied, which looks like one that has never had a leader.
     /// </summary>
     private bool HasLostRange(KeyspaceSchema keyspace)
     {

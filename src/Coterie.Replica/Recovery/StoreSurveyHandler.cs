@@ -9,8 +9,23 @@ namespace Coterie.Replica.Recovery;
 /// <param name="lastLoss">As in <see cref="GroupParts.LastLoss"/>.</param>
 public sealed class StoreSurveyHandler(MetadataService metadata, GroupMembers members, long lastLoss) : IRequestHandler
 {
+    private volatile bool _isWithdrawn;
+
+    /// <summary>Whether this node is about to set its store aside. It then gives no report, so that no peer relies on that store.</summary>
+    public bool IsWithdrawn
+    {
+        get => _isWithdrawn;
+        set => _isWithdrawn = value;
+    }
+
     public void Handle(in Request request)
     {
+        if (IsWithdrawn)
+        {
+            request.Reply.Send(ReplyStatus.Overloaded, []);
+            return;
+        }
+
         if (request.Body is not [0 or 1])
         {
             throw new MalformedDataException("a survey of stores that is not one flag");

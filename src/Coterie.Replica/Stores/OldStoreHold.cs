@@ -5,7 +5,7 @@ namespace Coterie.Replica.Stores;
 
 /// <summary>
 /// Keeps a node with an old store out of service until <see cref="SetAsideRule"/> allows the store to be set
-/// aside, and then stops the node.
+/// aside, or to return with the rows of lost ranges, and then stops the node.
 /// </summary>
 /// <param name="witness">The member that remembers a later state of the store.</param>
 /// <param name="changed">Called when <see cref="Hold"/> may have changed.</param>
@@ -16,6 +16,7 @@ internal sealed class OldStoreHold(StoreWatchParts parts, NodeId witness, Action
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
     private volatile string? _obstacle;
+    private bool _mendsLosses;
 
     public NodeId Witness => witness;
 
@@ -42,7 +43,14 @@ internal sealed class OldStoreHold(StoreWatchParts parts, NodeId witness, Action
             await Task.Delay(Pause, parts.Cluster.Time, cancellationToken);
         }
 
-        parts.Stop(new OldStoreException(WitnessLabel));
+        if (_mendsLosses)
+        {
+            await parts.Store.MarkPutBackAsync();
+        }
+
+        parts.Stop(_mendsLosses
+            ? new RestartException("The store has rows of which all copies were lost.")
+            : new OldStoreException(WitnessLabel));
     }
 
     private async Task<string?> ObstacleAsync(CancellationToken cancellationToken)
@@ -59,8 +67,12 @@ internal sealed class OldStoreHold(StoreWatchParts parts, NodeId witness, Action
             return "it was removed from the cluster";
         }
 
-        var obstacle = SetAsideRule.Obstacle(metadata, cluster.Self, sound)
-            ?? (await parts.MayRunElsewhere(cancellationToken) ? "another process may be running as this member" : null);
+        var mended = parts.Store.LossesMended(metadata, cluster.Self);
+        _mendsLosses = mended.Count > 0;
+        var obstacle = _mendsLosses
+            ? SetAsideRule.ObstacleToReturn(metadata, cluster.Self, sound, mended)
+            : SetAsideRule.Obstacle(metadata, cluster.Self, sound);
+        obstacle ??= await parts.MayRunElsewhere(cancellationToken) ? "another process may be running as this member" : null;
         if (parts.PeerTimelines.Conflicts.Exists(static one => one.Conflict is TimelineConflict.MissedRollback))
         {
             // Two abandoned stores can refill a third, but only the operator may give their timeline up.

@@ -1,5 +1,7 @@
 using Coterie.Model.Metadata;
+using Coterie.Model.Metadata.Losses;
 using Coterie.Model.Metadata.Ring;
+using Coterie.Model.Schema;
 
 namespace Coterie.Replica.Stores;
 
@@ -13,12 +15,16 @@ internal static class SetAsideRule
     /// <param name="sound">The other members that have just answered that they are sound.</param>
     public static string? Obstacle(ClusterMetadata metadata, NodeId self, IReadOnlySet<NodeId> sound)
     {
-        var ranges = metadata.Stored.Values.Where(static keyspace => !keyspace.Tables.IsEmpty)
-            .SelectMany(keyspace => PlacedRange.AllOf(metadata, keyspace).Select(range => (keyspace.Name, Replicas: range.Present)))
-            .Where(range => range.Replicas.Any(replica => replica.Id == self));
+        var ranges = RangesOf(metadata, self).ToList();
+        var lost = metadata.Losses.Where(static loss => loss.Kind == LossKind.AllCopies).ToList();
+        if (ranges.Find(range => range.Replicas.Count > 1 && IsIn(lost, range)) is { Keyspace.Name: { } name })
+        {
+            return $"it has the only copy of rows of the keyspace {name}";
+        }
 
         // Ranges with few replicas come first, because waiting does not help them.
-        foreach (var (keyspace, replicas) in ranges.OrderBy(static range => range.Replicas.Count))
+        foreach (var (keyspace, replicas) in ranges.Select(static one => (one.Keyspace.Name, one.Replicas))
+            .OrderBy(static one => one.Replicas.Count))
         {
             var doubtful = replicas.Where(replica => replica.Id != self && !sound.Contains(replica.Id)).ToList();
             if (2 * (doubtful.Count + 1) >= replicas.Count)
@@ -35,4 +41,27 @@ internal static class SetAsideRule
 
         return sound.Count == 0 ? "all other nodes are down, old or recovering" : null;
     }
+
+    /// <summary>
+    /// Why a store that has the rows of lost ranges cannot be taken into service yet; null if it can. It gives up its other ranges, so each
+    /// needs a sound replica. More cannot be asked, since several such stores may be put back together.
+    /// </summary>
+    /// <param name="mended">The records of the lost ranges whose rows the store has.</param>
+    public static string? ObstacleToReturn(ClusterMetadata metadata, NodeId self, IReadOnlySet<NodeId> sound, List<RangeLoss> mended) =>
+        RangesOf(metadata, self)
+            .Where(range => range.Replicas.Count > 1 && !IsIn(mended, range) && !range.Replicas.Any(one => sound.Contains(one.Id)))
+            .Select(static range => $"it shares the keyspace {range.Keyspace.Name} only with nodes that are down, old or recovering")
+            .FirstOrDefault();
+
+    private static IEnumerable<(KeyspaceSchema Keyspace, IReadOnlyList<NodeInfo> Replicas)> RangesOf(
+        ClusterMetadata metadata, NodeId self) =>
+        from keyspace in metadata.Stored.Values
+        where !keyspace.Tables.IsEmpty
+        from range in PlacedRange.AllOf(metadata, keyspace)
+        where range.Present.Any(replica => replica.Id == self)
+        select (keyspace, range.Present);
+
+    private static bool IsIn(List<RangeLoss> losses, (KeyspaceSchema Keyspace, IReadOnlyList<NodeInfo> Replicas) range) =>
+        losses.Exists(loss => range.Keyspace.Tables.Values
+            .Any(table => loss.Covers(table.StorageId, range.Replicas.Select(static replica => replica.Id))));
 }

@@ -39,7 +39,7 @@ public sealed record StoreWatchParts
     /// <summary>Whether another process may answer as this member. This node is then a duplicate, which must not be refilled.</summary>
     public required Func<CancellationToken, Task<bool>> MayRunElsewhere { get; init; }
 
-    /// <summary>Stops the node for an <see cref="OldStoreException"/> or a <see cref="TimelineChangedException"/>.</summary>
+    /// <summary>Stops the node for an <see cref="OldStoreException"/> or a <see cref="RestartException"/>.</summary>
     public required Action<Exception> Stop { get; init; }
 
     /// <summary>How long a witness may take to answer.</summary>

@@ -51,7 +51,7 @@ public sealed class TimelineWatch(StoreWatchParts parts) : BackgroundLoop
         }
 
         await parts.Timeline.SetAsync(timeline);
-        parts.Stop(new TimelineChangedException(reason));
+        parts.Stop(new RestartException(reason));
         return true;
     }
 

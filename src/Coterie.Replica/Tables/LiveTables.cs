@@ -1,5 +1,6 @@
 using System.Collections.Frozen;
 using Coterie.Cluster.Metadata.View;
+using Coterie.Model.Formats;
 using Coterie.Model.Metadata;
 using Coterie.Model.Schema;
 using Coterie.Replica.Tables;
@@ -19,6 +20,8 @@ public sealed class LiveTables(IMetadataView metadata)
 
     /// <summary>The epoch of the last reset of floors. Exchanges that began before it are refused.</summary>
     public Epoch LastReset => metadata.Current.FloorReset.Epoch;
+
+    public FormatLevel FormatLevel => metadata.Current.FormatLevel;
 
     /// <summary>Whether clients may read and write the table.</summary>
     public bool Contains(StorageId table) => Current().Tables.TryGetValue(table.Value, out var known) && known.IsInUse;

@@ -37,29 +37,21 @@ internal sealed partial class LeafLoading(IStorageEngine engine, ILogger logger)
     }
 
     /// <summary>
-    /// Finds tables that have rows but no leaf record, which is written only once a leaf has been hashed. Corruption ends the search
-    /// without failing the start; a later read of the table reports it.
+    /// Finds tables that have rows but no leaf record, which is written only once a leaf has been hashed.
     /// </summary>
     private void LoadTablesWithoutLeaves(SortedDictionary<uint, LeafIndex> tables)
     {
-        try
+        var empty = tables.Keys.ToHashSet();
+        foreach (var one in TablesOnDisk.Of(engine))
         {
-            var empty = tables.Keys.ToHashSet();
-            foreach (var one in TablesOnDisk.Of(engine))
-            {
-                tables.TryAdd(one, new LeafIndex(one, []));
-                empty.Remove(one);
-            }
-
-            // Up to 0.10.0, a node that gave up a table's whole ring kept the hashes of the removed rows.
-            foreach (var leaf in empty.SelectMany(table => tables[table].All()).Where(static leaf => leaf.Count > 0))
-            {
-                leaf.SetState(LeafState.Unknown);
-            }
+            tables.TryAdd(one, new LeafIndex(one, []));
+            empty.Remove(one);
         }
-        catch (StorageCorruptException exception)
+
+        // Up to 0.10.0, a node that gave up a table's whole ring kept the hashes of the removed rows.
+        foreach (var leaf in empty.SelectMany(table => tables[table].All()).Where(static leaf => leaf.Count > 0))
         {
-            LogUnreadable(exception);
+            leaf.SetState(LeafState.Unknown);
         }
     }
 
@@ -76,9 +68,6 @@ internal sealed partial class LeafLoading(IStorageEngine engine, ILogger logger)
             return Leaf.Dirty(start.ToArray());
         }
     }
-
-    [LoggerMessage(Level = LogLevel.Warning, Message = "Found damaged data while looking for tables whose rows were never read")]
-    private partial void LogUnreadable(Exception exception);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "The record of the leaf at {Start} is damaged; the rows that it covers will be read again. {Reason}")]
     private partial void LogDamaged(string start, string reason);

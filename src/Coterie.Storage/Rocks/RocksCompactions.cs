@@ -45,6 +45,9 @@ internal sealed class RocksCompactions : IAsyncDisposable
         _reclaiming = Task.Factory.StartNew(() => Run(flush), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
     }
 
+    /// <summary>False if a compaction would meet known damage, which stops all writes.</summary>
+    public bool Reclaims { get; init; } = true;
+
     /// <summary>Lets a compaction start only if twice the reserve would remain free after its output. Called with each check.</summary>
     public void LimitToSpace(long free)
     {
@@ -93,7 +96,7 @@ internal sealed class RocksCompactions : IAsyncDisposable
     {
         var (family, lower, upper) = (ranges[0].Family, ranges.Select(static range => range.Lower).Min(ByteOrder.Instance)!, ranges.Select(static range => range.Upper).Max(ByteOrder.Instance)!);
         var removedBytes = ranges.Sum(range => ApproximateSize(_db, family, range.Lower, range.Upper, out _));
-        if (_removed.IsAddingCompleted || removedBytes < (_space.IsRunningOut ? 1 : ReclaimedBytesMin))
+        if (!Reclaims || _removed.IsAddingCompleted || removedBytes < (_space.IsRunningOut ? 1 : ReclaimedBytesMin))
         {
             return;
         }

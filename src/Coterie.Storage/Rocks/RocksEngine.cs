@@ -49,7 +49,15 @@ public sealed partial class RocksEngine : IStorageEngine
         {
             Time = options.Time,
         };
-        _compactions = new RocksCompactions(db, settings.TableFiles, _families, _space, _space.ReserveBytes, () => Flush());
+        _compactions = new RocksCompactions(db, settings.TableFiles, _families, _space, _space.ReserveBytes, () => Flush())
+        {
+            Reclaims = options.CompactionDamage is null,
+        };
+        if (options.CompactionDamage is { } damage)
+        {
+            _damaged.SetResult(damage);
+        }
+
         Ingestion = new RocksIngestion(db, Family(StorageArea.Data), settings.Families[(int)StorageArea.Data], options);
         Ingestion.TryClear();
         _writer = new RocksWriter(db, _families, options.StallMax, _space, Ingestion, _compactions);

@@ -93,6 +93,9 @@ internal static unsafe partial class RocksNativeOptions
     internal static partial void rocksdb_options_set_max_write_buffer_number(nint options, int count);
 
     [LibraryImport(Library)]
+    internal static partial void rocksdb_options_set_disable_auto_compactions(nint options, int isDisabled);
+
+    [LibraryImport(Library)]
     internal static partial void rocksdb_options_set_level0_slowdown_writes_trigger(nint options, int files);
 
     [LibraryImport(Library)]

@@ -15,6 +15,12 @@ public sealed record RocksOptions
     /// </summary>
     public bool MayHaveLostTail { get; init; }
 
+    /// <summary>
+    /// The damage that has stopped a compaction of this store, and with it all writes; null if there was none. With it, the store opens
+    /// without compactions, so that it can be used until it is replaced.
+    /// </summary>
+    public StorageCorruptException? CompactionDamage { get; init; }
+
     /// <summary>The highest format level to accept. Tests override it to simulate other program versions.</summary>
     public FormatLevel NewestFormat { get; init; } = FormatLevel.Newest;
 

@@ -50,6 +50,7 @@ internal sealed class RocksSettings : IDisposable
         Families[(int)StorageArea.Trees] = FamilyOptions(Math.Min(options.WriteBufferBytes, LocalWriteBufferBytes));
         Families[(int)StorageArea.Indexes] = FamilyOptions(options.WriteBufferBytes);
         Families[(int)StorageArea.Agreements] = FamilyOptions(options.WriteBufferBytes, FlushesAndCompactions);
+        Array.ForEach(Families, family => rocksdb_options_set_disable_auto_compactions(family, options.CompactionDamage is null ? 0 : 1));
         Mark = FamilyOptions(MarkWriteBufferBytes);
         rocksdb_options_set_merge_operator(Families[(int)StorageArea.Data], RocksMergeOperator.Create(merge, logger, out var mergeOperator));
         MergeOperator = mergeOperator;

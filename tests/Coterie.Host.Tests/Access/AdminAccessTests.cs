@@ -39,6 +39,7 @@ public sealed class AdminAccessTests(GuardedNode guarded) : IClassFixture<Guarde
         ("POST", "/repair", AdminNeed.Operating, "root"),
         ("GET", "/repair/1", AdminNeed.Operating, "root"),
         ("POST", "/accept-loss", AdminNeed.Operating, "root"),
+        ("POST", "/losses/accept", AdminNeed.Operating, "root"),
         ("POST", "/format/raise", AdminNeed.Operating, "root"),
         ("POST", "/leave", AdminNeed.Operating, "root"),
         ("POST", "/shrink", AdminNeed.Operating, "root"),

@@ -39,6 +39,13 @@ public sealed partial class FaultFindingsTests
         ["torn log"] = (static r => r with { CutFromLogs = ["/d/cut-1"] }, "^If there was no power cut.*may have lost.* /d/cut-1$"),
         ["whole log"] = (static r => r with { CutFromLogs = [] }, null),
         ["incomplete"] = (static r => r with { Incomplete = 4 }, "node1 has not recovered all the data it lost"),
+        ["rows lost"] = (
+            static r => r with { Epoch = r.Epoch + 1, Losses = [new(HasNoCopy: true, ["id2"], ["shop.cart"])] },
+            "^Reads and writes of some rows of shop.cart fail: all their copies were lost with the data of node2$"),
+        ["quorum of copies lost"] = (
+            static r => r with { Epoch = r.Epoch + 1, Losses = [new(HasNoCopy: false, ["id2", "id3"], ["shop.cart"])] },
+            "^Acknowledged writes to shop.cart may be missing: .* of node2 and node3$"),
+        ["damaged store"] = (static r => r with { DamagedStore = "it is the only node" }, "stays in service because it is the only node$"),
         ["lost votes"] = (static r => r with { RecoversVotes = true }, "^Conditional writes .*its Paxos state remains"),
         ["starting"] = (static r => r with { Serving = false }, "^Clients cannot connect to node1: it is starting"),
         ["old disk"] = (

@@ -73,6 +73,8 @@ public sealed class MessageFormatTests
             ("01", new ExchangeReply(true, false, false, SomeCuts, new CreationTime(800))),
             ("02", new ExchangeReply(false, true, false, SomeCuts, new CreationTime(800))),
             ("04", new ExchangeReply(false, false, true, SomeCuts, new CreationTime(800))),
+            ("08", new ExchangeReply(false, false, false, SomeCuts, new CreationTime(800)) { Doubts = CopyDoubts.NoSurvivor }),
+            ("30", new ExchangeReply(false, false, false, SomeCuts, new(800)) { Doubts = CopyDoubts.Emptied | CopyDoubts.Damaged }),
         })
         {
             Assert.Equal(reply, ExchangeReply.Read(Golden($"{flags} {Cuts}", reply.ToBytes()), 2));

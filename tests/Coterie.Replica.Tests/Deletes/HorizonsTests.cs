@@ -9,6 +9,7 @@ using Coterie.Model.Time;
 using Coterie.Model.Wire;
 using Coterie.Replica.Deletes;
 using Coterie.Replica.Mutations;
+using Coterie.Replica.Tables;
 using Coterie.Storage.Writer;
 using static Coterie.Replica.Tests.ReplicaFixture;
 using static Coterie.Replica.Tests.TestData;
@@ -46,9 +47,9 @@ public sealed class HorizonsTests
         Assert.Equal([new HorizonLag(Table, default, Self, Third)], _replica.Horizons.Index.Lagging());
         await ExchangeAsync(Third);
         Assert.Equal([new HorizonLag(Table, default, Second, Third)], _replica.Horizons.Index.Lagging());
-        Assert.Equal(0, _replica.Horizons.Index.Incomplete);
+        Assert.Equal(0, _replica.Ranges.Recovering);
         await _replica.Horizons.RecordDataLossAsync(1_000);
-        Assert.Equal(1, _replica.Horizons.Index.Incomplete);
+        Assert.Equal(1, _replica.Ranges.Recovering);
     }
 
     [Fact]
@@ -183,7 +184,6 @@ public sealed class HorizonsTests
             Assert.False(await _replica.Horizons.Exchanges.EndAsync(Table, Group, peer, Now));
         }
 
-        Assert.False(_replica.Horizons.Index.StateOf(Table, Group)!.OthersHaveAll(Second));
         Assert.Equal(PairCuts.None(3).ToArray(), _replica.Horizons.Index.StateOf(Table, Group)!.Deletes.Cuts.ToArray());
         Assert.Equal([Second, Third], _replica.Horizons.Index.StateOf(Table, Group)!.Missing(Group, Self));
 
@@ -200,14 +200,12 @@ public sealed class HorizonsTests
     public async Task A_loss_survives_a_restart_and_spares_tables_made_later()
     {
         await _replica.Horizons.RecordDataLossAsync(1_000);
-        Assert.Equal(ReplyStatus.Failed, _replica.Horizons.Index.AnswersReads(Table, new Token(5)));
-        Assert.Equal(ReplyStatus.Failed, _replica.Restarted().Index.AnswersReads(Table, new Token(5)));
+        Assert.Equal(RangeState.Recovering, _replica.Ranges.Of(Table, new Token(5)));
+        Assert.Equal(RangeState.Recovering, _replica.RangesOf(_replica.Restarted()).Of(Table, new Token(5)));
 
-        _replica.Time.Advance(TimeSpan.FromSeconds(5));
-        await ExchangeAsync(Second);
-        await ExchangeAsync(Third);
+        _replica.Horizons.SpareNewTables();
         _replica.Truncate();
-        Assert.Equal(ReplyStatus.Ok, _replica.Horizons.Index.AnswersReads(new StorageId(8), new Token(5)));
+        Assert.Equal(RangeState.Complete, _replica.Ranges.Of(new StorageId(8), new Token(5)));
     }
 
     [Fact]
@@ -224,18 +222,18 @@ public sealed class HorizonsTests
         var restarted = _replica.Restarted();
         await restarted.RecordDataLossAsync(1_000);
         Assert.Equal(3_002, restarted.Index.StateOf(Table, Group)!.Deletes.Cuts.Incarnations()[0]);
-        Assert.Equal(ReplyStatus.Failed, restarted.Index.AnswersReads(Table, new Token(5)));
+        Assert.Equal(RangeState.Recovering, _replica.RangesOf(restarted).Of(Table, new Token(5)));
     }
 
     [Fact]
-    public async Task A_table_learned_before_recovery_from_a_loss_is_also_incomplete()
+    public async Task A_table_learned_before_the_metadata_is_current_is_also_incomplete()
     {
         await _replica.Horizons.RecordDataLossAsync(1_000);
         _replica.Time.Advance(TimeSpan.FromSeconds(5));
         await ExchangeAsync(Second);
         _replica.Truncate();
-        Assert.Equal(ReplyStatus.Failed, _replica.Horizons.Index.AnswersReads(new StorageId(8), new Token(5)));
-        Assert.Equal(ReplyStatus.Failed, _replica.Restarted().Index.AnswersReads(new StorageId(8), new Token(5)));
+        Assert.Equal(RangeState.Recovering, _replica.Ranges.Of(new StorageId(8), new Token(5)));
+        Assert.Equal(RangeState.Recovering, _replica.RangesOf(_replica.Restarted()).Of(new StorageId(8), new Token(5)));
     }
 
     [Fact]
@@ -255,7 +253,7 @@ public sealed class HorizonsTests
         var cuts = PairCuts.None(3).WithIncarnation(0, 2_000);
         var state = await _replica.Horizons.Exchanges.BeginAsync(Table, Group, Second, Now, cuts, default);
         Assert.Equal(2_001, state.Deletes.Cuts.Incarnations()[0]);
-        Assert.Equal(ReplyStatus.Failed, _replica.Horizons.Index.AnswersReads(Table, new Token(5)));
+        Assert.Equal(RangeState.Recovering, _replica.Ranges.Of(Table, new Token(5)));
     }
 
     [Fact]
@@ -268,6 +266,17 @@ public sealed class HorizonsTests
         Assert.True(await _replica.Horizons.Exchanges.EndAsync(Table, Group, Third, Now));
         Assert.True(_replica.Refuses(RowOrigin.Exchange(Now, Epoch.Zero, incarnation: 5)));
         Assert.False(_replica.Refuses(RowOrigin.Exchange(Now, Epoch.Zero, incarnation: 0)));
+    }
+
+    [Fact]
+    public async Task Both_replicas_of_a_pair_can_drive_an_exchange_at_once()
+    {
+        var (exchanges, later) = (_replica.Horizons.Exchanges, new CreationTime(Now.Milliseconds + 1));
+        await exchanges.BeginAsync(Table, Group, Second, Now, null, default, isDriver: true);
+        await exchanges.BeginAsync(Table, Group, Second, later, null, default, isDriver: false);
+
+        Assert.True(await exchanges.EndAsync(Table, Group, Second, Now, isDriver: true));
+        Assert.True(await exchanges.EndAsync(Table, Group, Second, later, isDriver: false));
     }
 
     [Fact]

@@ -1,9 +1,10 @@
-using Coterie.Cluster.Transport;
 using Coterie.Model.Ids;
 using Coterie.Model.Metadata.Ring;
 using Coterie.Model.Schema;
 using Coterie.Model.Time;
+using Coterie.Replica.Completeness;
 using Coterie.Replica.Deletes;
+using Coterie.Replica.Tables;
 using static Coterie.Replica.Tests.ReplicaFixture;
 using static Coterie.Replica.Tests.TestRing;
 
@@ -17,13 +18,15 @@ public sealed class MovedHorizonTests
 
     private HorizonIndex Index => _replica.Horizons.Index;
 
+    private RangeStates Ranges => _replica.Ranges;
+
     [Theory]
-    [InlineData(1_000, 2_000, 20, ReplyStatus.Ok)]
-    [InlineData(1_500, 4_000, 10, ReplyStatus.Ok)]
-    [InlineData(3_000, 4_000, 30, ReplyStatus.Ok)]
-    [InlineData(-5, 0, 30, ReplyStatus.Ok)]
-    [InlineData(500, 1_500, 0, ReplyStatus.Moved)]
-    public void A_span_of_tokens_is_judged_by_the_groups_that_it_overlaps(long after, long end, long horizon, ReplyStatus status)
+    [InlineData(1_000, 2_000, 20, RangeState.Complete)]
+    [InlineData(1_500, 4_000, 10, RangeState.Complete)]
+    [InlineData(3_000, 4_000, 30, RangeState.Complete)]
+    [InlineData(-5, 0, 30, RangeState.Complete)]
+    [InlineData(500, 1_500, 0, RangeState.Absent)]
+    public void A_span_of_tokens_is_judged_by_the_groups_that_it_overlaps(long after, long end, long horizon, RangeState state)
     {
         _replica.Place(0, 1_000, 2_000, 3_000);
         Learn(1_500, horizon: 20);
@@ -31,7 +34,7 @@ public sealed class MovedHorizonTests
         Learn(3_500, horizon: 30);
 
         Assert.Equal(horizon, Index.HorizonOf(Table, new Token(after), new Token(end)).Milliseconds);
-        Assert.Equal(status, Index.AnswersReads(Table, new Token(after), new Token(end)));
+        Assert.Equal(state, Ranges.Of(Table, new Token(after), new Token(end)));
     }
 
     [Fact]
@@ -49,7 +52,7 @@ public sealed class MovedHorizonTests
         _replica.Place(0, 1_000, 2_000, null);
         Learn(Own.Value, horizon: 20);
         _replica.BeginMove(0, 1_000, 2_000, 3_000);
-        Assert.Equal((true, 20, (0, 0)), (Index.IsMoving(Table, Own), Index.HorizonOf(Table, Own).Milliseconds, Index.Receiving()));
+        Assert.Equal((true, 20, (0, 0)), (Index.IsMoving(Table, Own), Index.HorizonOf(Table, Own).Milliseconds, Ranges.Receiving()));
 
         await _replica.Horizons.SettleAsync();
         await _replica.Horizons.SettleAsync();
@@ -73,23 +76,23 @@ public sealed class MovedHorizonTests
     {
         _replica.SetOptions(static options => options with { MaxTimeToLiveSeconds = 3_600 });
         Join();
-        Assert.Equal((false, (3, 3)), (Index.Keeps(Table, Own), Index.Receiving()));
+        Assert.Equal((false, (3, 3)), (Index.Keeps(Table, Own), Ranges.Receiving()));
         Assert.Empty(Index.StatesOf(Table));
         Assert.Empty(Index.Timed());
-        Assert.Equal(3, Index.IncompleteGroupsOf(Table).Count());
+        Assert.Equal(3, Ranges.Held().Count(static range => range.State != RangeState.Complete));
 
         await OpenAsync();
-        Assert.Equal((ReplyStatus.Failed, (3, 3), 3), (Index.AnswersReads(Table, Own), Index.Receiving(), Index.Timed().Count));
+        Assert.Equal((RangeState.Filling, (3, 3), 3), (Ranges.Of(Table, Own), Ranges.Receiving(), Index.Timed().Count));
 
         // These exchanges count although the node has only just started, since it has acknowledged no write in the range.
         await _replica.ExchangeAsync(Own.Value, Second, Third);
-        Assert.Equal((ReplyStatus.Ok, (3, 2)), (Index.AnswersReads(Table, Own), Index.Receiving()));
-        Assert.Equal(2, Index.IncompleteGroupsOf(Table).Count());
+        Assert.Equal((RangeState.Complete, (3, 2)), (Ranges.Of(Table, Own), Ranges.Receiving()));
+        Assert.Equal(2, Ranges.Held().Count(static range => range.State != RangeState.Complete));
 
         _replica.Step(RingMove.Join);
-        Assert.Equal((ReplyStatus.Ok, (3, 3)), (Index.AnswersReads(Table, Own), Index.Receiving()));
+        Assert.Equal((RangeState.Complete, (3, 3)), (Ranges.Of(Table, Own), Ranges.Receiving()));
         await _replica.ExchangeAsync(Own.Value, Second, Third);
-        Assert.Equal((3, 2), Index.Receiving());
+        Assert.Equal((3, 2), Ranges.Receiving());
     }
 
     [Fact]
@@ -128,7 +131,7 @@ public sealed class MovedHorizonTests
     public void A_table_that_is_created_during_a_join_needs_no_copy()
     {
         Join();
-        Assert.Equal(ReplyStatus.Ok, Index.AnswersReads(_replica.AddTable(), Own));
+        Assert.Equal(RangeState.Complete, Ranges.Of(_replica.AddTable(), Own));
     }
 
     [Fact]
@@ -137,23 +140,23 @@ public sealed class MovedHorizonTests
         Join();
         _replica.Commit(new HoldRangesBack(_replica.Current.Ring.Epoch, [Second]));
         Assert.True(_replica.GroupAt(Own.Value).IsHeldBack);
-        Assert.InRange(Index.Receiving().All, 0, 2);
+        Assert.InRange(Ranges.Receiving().All, 0, 2);
     }
 
     [Fact]
-    public async Task A_new_replica_whose_sources_are_all_gone_is_complete()
+    public async Task A_new_replica_whose_sources_are_all_gone_waits_for_none_and_has_lost_the_range()
     {
         Join();
         await OpenAsync();
         _replica.Change(static metadata => metadata with { Ring = metadata.Ring with { Gone = [Second, Third, Fourth] } });
         await _replica.Horizons.SettleAsync();
-        Assert.Equal(ReplyStatus.Ok, Index.AnswersReads(Table, Own));
+        Assert.Equal(RangeState.Lost, Ranges.Of(Table, Own));
     }
 
     [Theory]
-    [InlineData(true, ReplyStatus.Failed)]
-    [InlineData(false, ReplyStatus.Ok)]
-    public void A_state_that_is_lost_among_too_many_moves_counts_as_lost_writes(bool hadState, ReplyStatus status)
+    [InlineData(true, RangeState.Recovering)]
+    [InlineData(false, RangeState.Complete)]
+    public void A_state_that_is_lost_among_too_many_moves_counts_as_lost_writes(bool hadState, RangeState state)
     {
         _replica.Place(0, 1_000, 2_000, null);
         _replica.BeginMove(0, 1_000, 2_000, 3_000);
@@ -164,7 +167,7 @@ public sealed class MovedHorizonTests
             _replica.BeginMove(0, 1_000, 2_000, 3_000);
         }
 
-        Assert.Equal(status, Index.AnswersReads(Table, Own));
+        Assert.Equal(state, Ranges.Of(Table, Own));
     }
 
     [Fact]
@@ -178,7 +181,7 @@ public sealed class MovedHorizonTests
             _replica.Step(RingMove.Cancel);
         }
 
-        Assert.Equal(ReplyStatus.Failed, Index.AnswersReads(Table, Own));
+        Assert.Equal(RangeState.Recovering, Ranges.Of(Table, Own));
     }
 
     [Fact]
@@ -195,7 +198,7 @@ public sealed class MovedHorizonTests
         Assert.Equal(Tenure.First, _replica.GroupAt(unmoved.Value).Tenure);
         _replica.Horizons.Exchanges.Learn(table, unmoved, new CreationTime(20), Epoch.Zero);
 
-        Assert.Equal(ReplyStatus.Ok, _replica.Restarted().Index.AnswersReads(table, Own));
+        Assert.Equal(RangeState.Complete, _replica.RangesOf(_replica.Restarted()).Of(table, Own));
     }
 
     [Theory]
@@ -206,23 +209,24 @@ public sealed class MovedHorizonTests
         _replica.ChangeKeyspace(keyspace => keyspace with { Replication = new SimpleStrategy(role == "sole replica" ? 1 : 3) });
         _replica.Place(role == "sole replica" ? 0 : null, 1_000, 2_000, 3_000);
         await _replica.Horizons.RecordDataLossAsync(1_000);
-        Assert.Equal(0, Index.Incomplete);
+        Assert.Equal(0, Ranges.Recovering);
 
         _replica.Place(0, 1_000, 2_000, 3_000);
-        Assert.Equal(ReplyStatus.Failed, Index.AnswersReads(_replica.AddTable(copies: 3), Own));
+        Assert.Equal(RangeState.Recovering, Ranges.Of(_replica.AddTable(copies: 3), Own));
     }
 
     [Fact]
-    public async Task After_recovery_a_loss_still_concerns_the_older_tables_and_only_those()
+    public async Task Once_the_metadata_is_current_a_loss_concerns_the_older_tables_and_only_those()
     {
         var older = _replica.AddTable(copies: 1);
         await _replica.Horizons.RecordDataLossAsync(1_000);
         _replica.Time.Advance(TimeSpan.FromSeconds(5));
         await _replica.ExchangeAsync(0, Second, Third);
+        _replica.Horizons.SpareNewTables();
         var newer = _replica.AddTable();
-        Assert.Equal(0, Index.Incomplete);
+        Assert.Equal(0, Ranges.Recovering);
         _replica.AddTable();
-        Assert.Equal(0, Index.Incomplete);
+        Assert.Equal(0, Ranges.Recovering);
 
         var again = _replica.Restarted().Index;
         Assert.Equal((1_000, 0), (again.IncarnationOf(older, new Token(0)), again.IncarnationOf(newer, new Token(0))));

@@ -72,6 +72,7 @@ internal sealed class RowSender : IMessenger, ILiveness, IDisposable
             IsFar = static _ => false,
             Tables = context.Tables,
             Horizons = context.Horizons,
+            Ranges = Replica.Ranges,
             Memory = new PaxosAmnesia(Replica.Engine, Replica, lastLoss: 0),
             Time = Replica.Time,
             Counters = Replica.Counters,

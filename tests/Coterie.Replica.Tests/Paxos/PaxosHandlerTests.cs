@@ -356,6 +356,7 @@ public sealed class PaxosHandlerTests : IReplyChannel, IMessenger, ILiveness, ID
             IsFar = static _ => false,
             Tables = tables,
             Horizons = _replica.Horizons.Index,
+            Ranges = _replica.Ranges,
             Memory = new PaxosAmnesia(_replica.Engine, _replica, lastLoss: 0),
             Time = _replica.Time,
             Counters = _replica.Counters,

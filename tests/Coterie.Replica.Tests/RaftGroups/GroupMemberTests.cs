@@ -217,11 +217,17 @@ public sealed class GroupMemberTests
 
     /// <summary>The member has no peer to ask for its lost state, and no peer relies on its earlier votes.</summary>
     [Fact]
-    public void A_group_of_one_that_lost_its_disk_is_active_at_once()
+    public async Task A_group_of_one_that_lost_its_latest_writes_becomes_active_by_itself()
     {
         var group = new TestGroup(1);
         group.Elect();
         group[0] = new TestMember(group, group[0].Self, new MemoryDisk(), group[0].Current) { LastLoss = 5 };
+        while (group[0].Status.IsPassive)
+        {
+            group.Tick(1);
+            await Task.Yield();
+        }
+
         var alone = group.Elect();
         Assert.False(alone.Status.IsPassive || alone.Status.IsClosed);
         var write = alone.Write(First);

@@ -226,7 +226,7 @@ public sealed class LostMembershipsTests
             Time = Node.Time,
             Ids = null!,
         };
-        var survey = new MembershipSurvey(context, lost);
+        var survey = new MembershipSurvey(context, lost, static () => []);
         survey.Start(Node.Time, _failures.Add);
         return survey;
     }

@@ -1,5 +1,6 @@
 using Coterie.Cluster.Transport;
 using Coterie.Model.Ids;
+using Coterie.Replica.RaftGroups;
 using Coterie.Replica.RaftGroups.Restore;
 
 namespace Coterie.Replica.Tests.RaftGroups;
@@ -29,7 +30,7 @@ public sealed class PassiveReturnTests
         Assert.Equal([Third], Asked());
         Assert.True(back.HasAskedAll);
         Assert.Equal(7, back.HighestTerm);
-        Assert.False(back.HasNeverHadLeader);
+        Assert.Null(back.LossOfMajority);
         Assert.Null(back.Committed);
     }
 
@@ -38,9 +39,25 @@ public sealed class PassiveReturnTests
     {
         (_answers[Second], _answers[Third]) = (new TermReply(0, TermReply.NotLeading), new TermReply(0, TermReply.NotLeading));
         var back = Return();
-        Assert.False(back.HasNeverHadLeader);
+        Assert.Null(back.LossOfMajority);
         await AskAsync(back);
-        Assert.True(back.HasNeverHadLeader);
+        Assert.Equal(GroupLoss.None, back.LossOfMajority);
+    }
+
+    [Theory]
+    [InlineData(GroupLoss.Rows, GroupLoss.None, GroupLoss.None)]
+    [InlineData(GroupLoss.Rows, GroupLoss.Rows, GroupLoss.Rows)]
+    [InlineData(GroupLoss.Rows, GroupLoss.GivenUp, GroupLoss.GivenUp)]
+    public async Task Term_zero_on_all_peers_means_a_lost_group_if_a_majority_was_emptied(GroupLoss second, GroupLoss third, GroupLoss all)
+    {
+        (_answers[Second], _answers[Third]) = (Unled(second), Unled(third));
+        var back = Return();
+
+        await AskAsync(back);
+
+        Assert.Equal(all, back.LossOfMajority);
+
+        static TermReply Unled(GroupLoss loss) => new(0, TermReply.NotLeading) { Loss = loss };
     }
 
     [Fact]
@@ -94,7 +111,8 @@ public sealed class PassiveReturnTests
         return asked;
     }
 
-    private static Task AskAsync(PassiveReturn back, NodeId? leader = null) => back.AskAsync(leader, TestContext.Current.CancellationToken);
+    private static Task AskAsync(PassiveReturn back, NodeId? leader = null) =>
+        back.AskAsync(leader, term: 0, TestContext.Current.CancellationToken);
 
     private PassiveReturn Return() => new(_group[0].Parts(new ScriptedMessenger(Answer)), () => _group.Group);
 

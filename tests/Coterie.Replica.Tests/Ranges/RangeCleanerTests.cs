@@ -8,6 +8,7 @@ using Coterie.Model.Wire;
 using Coterie.Replica.Deletes;
 using Coterie.Replica.Feeds;
 using Coterie.Replica.Ranges;
+using Coterie.Replica.Tables;
 using Coterie.Replica.Tests.Merkle;
 using Coterie.Storage;
 using Coterie.Storage.Writer;
@@ -53,7 +54,7 @@ public sealed class RangeCleanerTests : IAsyncLifetime, IStorageWriter
         _replica.Horizons.Exchanges.Learn(table, new Token(4_000), new(20), default);
         _replica.BeginMove(0, 1_000, 2_000, 3_000);
 
-        Assert.Equal(ReplyStatus.Ok, _replica.Horizons.Index.AnswersReads(table, Own));
+        Assert.Equal(RangeState.Complete, _replica.Ranges.Of(table, Own));
     }
 
     [Fact]
@@ -146,7 +147,7 @@ public sealed class RangeCleanerTests : IAsyncLifetime, IStorageWriter
     [Fact]
     public async Task A_new_replica_reports_what_the_next_step_still_waits_for()
     {
-        var handler = new RingProgressHandler(_replica, _replica.Horizons.Index);
+        var handler = new RingProgressHandler(_replica, _replica.Ranges);
         var requests = 0UL;
         Join();
         AssertReports(3, 3);

@@ -24,7 +24,7 @@ public sealed class TimelineWatchTests : IDisposable
         Assert.Null(_node.StoppedBy);
 
         _node.Pass(100);
-        Assert.IsType<TimelineChangedException>(_node.StoppedBy);
+        Assert.IsType<RestartException>(_node.StoppedBy);
         Assert.Equal(Later, _node.Timeline.With(_node.Current));
     }
 
@@ -52,7 +52,7 @@ public sealed class TimelineWatchTests : IDisposable
         Assert.Null(_node.StoppedBy);
 
         _node.Meet(Third, TimelineConflict.PeerLacksSnapshot);
-        Assert.Equal(isDropped, _node.StoppedBy is TimelineChangedException);
+        Assert.Equal(isDropped, _node.StoppedBy is RestartException);
         Assert.Equal(new Timeline(default, isDropped ? null : snapshot), _node.Timeline.With(_node.Current));
     }
 

@@ -239,7 +239,7 @@ public sealed class FeedRowTests
     {
         var hasCompared = false;
         node.Machine.Process!.Inspect(() =>
-            hasCompared = node.Node!.Metadata.Ring.Change?.Step == RingStep.Joint && node.Node.Deletes!.Index.Receiving().Unready == 0);
+            hasCompared = node.Node!.Metadata.Ring.Change?.Step == RingStep.Joint && node.Node.Ranges!.Receiving().Unready == 0);
         return hasCompared;
     }
 

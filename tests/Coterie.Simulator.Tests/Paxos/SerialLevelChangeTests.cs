@@ -1,6 +1,7 @@
 using System.Net;
 using Coterie.Cluster.Transport;
 using Coterie.Model.Formats;
+using Coterie.Replica.Tables;
 using Coterie.Simulator.Client;
 using Coterie.Simulator.Kernel;
 using Coterie.Simulator.Mistakes;
@@ -72,7 +73,8 @@ public sealed class SerialLevelChangeTests
 
             Assert.Equal(0, CountAppliedTwice(script, LocalSerial, Partitions, away: relay, crashing: others[0], remaining: others[1]));
 
-            bool IsIncomplete(int node) => script.Cluster.Nodes[node].Node!.Deletes!.Index.Incomplete > 0;
+            bool IsIncomplete(int node) =>
+                script.Cluster.Nodes[node].Node!.Ranges!.Held().Exists(static range => range.State != RangeState.Complete);
         });
 
     [Fact]

@@ -37,6 +37,7 @@ public sealed class SwarmTests
         [
             .. MetadataUse.All.Except(Excused.Keys),
             .. Enum.GetValues<FaultKind>().Select(static kind => $"injected: {kind}"),
+            "damaged store set aside", "complete copy checked after a lost disk",
             "old store set aside", "stored data has filled a disk", "a backup was restored", "dropped table restored", "fault: downgraded",
             "several stores torn at once", Compactions.Situation,
         ]);

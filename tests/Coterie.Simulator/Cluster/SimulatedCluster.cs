@@ -4,6 +4,7 @@ using Coterie.Model.Formats;
 using Coterie.Model.Ids;
 using Coterie.Model.Keys;
 using Coterie.Model.Metadata;
+using Coterie.Model.Metadata.Losses;
 using Coterie.Model.Metadata.Ring;
 using Coterie.Model.Schema;
 using Coterie.Simulator.Checkers;
@@ -231,6 +232,10 @@ public sealed class SimulatedCluster
     public bool TakeOver(SimulatedNode by, IEnumerable<SimulatedNode> gone) =>
         by.Node?.Metadata is { IsBootstrapped: true } known && TryChange(by, new TakeOver([.. gone.Select(node => known.MemberAt(node.Peer)).OfType<NodeId>()], []));
 
+    /// <summary>Accepts the recorded losses of one kind, as <c>coterie accept-loss</c> does. Returns false if it does nothing.</summary>
+    public bool AcceptLosses(LossKind kind) => Newest.Losses.Where(loss => loss.Kind == kind).ToList() is [_, ..] losses
+        && TryChange(_nodes.Find(static node => node.IsServing), ChangeLosses.Accepting(losses));
+
     /// <summary>Sets the replication factor, capped at the nodes that will stay. Returns false if no node can take the request.</summary>
     /// <param name="copiesElsewhere">The factor of all data centres but the first; null for the same.</param>
     public bool Alter(int copies, int? copiesElsewhere = null)
@@ -397,9 +402,10 @@ public sealed class SimulatedCluster
     public string DescribeMetadata() => string.Join(", ", _nodes.Select(node => $"{node.Machine.Name} {Of(node)}"));
 
     /// <summary>Describes each node's progress with moving ranges, and the peers with which its repair fails.</summary>
-    public string DescribeRing() => string.Join('\n', _nodes.Select(static node => node.Node is not { Deletes: { } deletes } running ? $"{node.Machine.Name} down"
+    public string DescribeRing() => string.Join('\n', _nodes.Select(static node => node.Node is not { Ranges: { } ranges } running ? $"{node.Machine.Name} down"
         : $"{node.Machine.Name} ring {running.Metadata.Ring.Epoch} {running.Metadata.Ring.Change?.Step.ToString() ?? "at rest"}, "
-            + $"{deletes.Index.Receiving().Unready} of {deletes.Index.Receiving().All} not ready, "
+            + $"{ranges.Receiving().Unready} of {ranges.Receiving().All} not ready, "
+            + (running.DamagedStoreObstacle is { } obstacle ? $"damaged, but {obstacle}, " : "")
             + (running.IsServing && !node.IsWhole ? "recovering, " : "")
             + string.Join("; ", running.Repair?.Pairs().Where(static pair => pair.Failure is not null).Select(static pair => $"{pair.Peer}: {pair.Failure}") ?? [])
             + string.Concat(running.Groups.Where(static member => !member.Group.Roster.IsAtRest).Select(static member =>

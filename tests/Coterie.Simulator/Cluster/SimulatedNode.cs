@@ -6,10 +6,13 @@ using Coterie.Coordinator.Hints;
 using Coterie.Model;
 using Coterie.Model.Formats;
 using Coterie.Model.Ids;
+using Coterie.Model.Keys;
 using Coterie.Model.Metadata;
 using Coterie.Model.Metadata.Ring;
 using Coterie.Node;
+using Coterie.Replica.Damage;
 using Coterie.Replica.Stores;
+using Coterie.Replica.Tables;
 using Coterie.Simulator.Backups;
 using Coterie.Simulator.Kernel;
 using Coterie.Simulator.Mistakes;
@@ -43,6 +46,8 @@ public sealed class SimulatedNode
     private bool _hasForeignDisk;
     private bool _joins;
     private bool _hasHadOtherDisk;
+    private MemoryDisk? _earlierCopy;
+    private BadBlock? _badBlock;
     private (ClusterMetadata? Metadata, bool IsAtRest) _rest;
     private ClusterMetadata _lastMetadata = ClusterMetadata.Empty;
 
@@ -88,10 +93,16 @@ public sealed class SimulatedNode
 
     public DiskSpace Space { get; }
 
+    /// <summary>The lasting damage of the present disk; null if it has none.</summary>
+    public BadBlock? BadBlock => _badBlock?.Disk == Disk ? _badBlock : null;
+
+    /// <summary>Whether the present disk is an earlier copy, which may serve until a peer notices that.</summary>
+    public bool HasEarlierCopy => _earlierCopy == Disk;
+
     /// <summary>The number of times that the node has lost its whole disk.</summary>
     public int StoresLost { get; private set; }
 
-    /// <summary>The old stores that the node has set aside. Each also counts in <see cref="StoresLost"/>.</summary>
+    /// <summary>The old and damaged stores that the node has set aside. Each also counts in <see cref="StoresLost"/>.</summary>
     public IReadOnlyList<MemoryDisk> StoresSetAside => _storesSetAside;
 
     /// <summary>Whether the next process is configured to use a store that was found to be old.</summary>
@@ -161,10 +172,10 @@ public sealed class SimulatedNode
     {
         get
         {
-            // Counting the incomplete replicas can start a write.
             var isWhole = false;
-            Machine.Process?.Inspect(() => isWhole = Node is { Incomplete: 0, HasRecoveredVotes: true, Deletes.Index.Incomplete: 0 } node
-                && node.Groups.All(static member => member is { IsPassive: false, IsClosed: false }));
+            Machine.Process?.Inspect(() => isWhole = BadBlock is null && Node is { IsServing: true, HasRecoveredVotes: true } node
+                && node.Ranges!.Held().TrueForAll(static range => range.State == RangeState.Complete || range.IsLeaderBased)
+                && node.Incomplete == 0 && node.Groups.All(static member => member is { IsPassive: false, IsClosed: false }));
             return isWhole;
         }
     }
@@ -205,6 +216,7 @@ public sealed class SimulatedNode
         }
 
         (HasStopped, Refused) = (false, null);
+        BadBlock?.Forget();
         _simulation.Network.Place(Machine.Address, Datacenter);
         var process = Machine.Start();
         process.Post(() => _ = RunAsync(process));
@@ -215,7 +227,7 @@ public sealed class SimulatedNode
     {
         SyncLatencyMax = null;
         SlowDisk.SyncDelay = SlowDisk.ReadDelay = TimeSpan.Zero;
-        Disk.IsDamaged = null;
+        Disk.IsDamaged = BadBlock is { } block ? block.Fails : null;
         Disk.NoSpace = false;
         Space.Capacity = null;
         Disk.FailNextSync = false;
@@ -274,21 +286,29 @@ public sealed class SimulatedNode
         Start();
     }
 
+    /// <summary>Damages keys of the present disk for good.</summary>
+    public void Damage(StorageArea area, KeyRange keys)
+    {
+        _badBlock = new BadBlock(Disk, area, keys);
+        Disk.IsDamaged = _badBlock.Fails;
+    }
+
     public void DeleteStoresSetAside() => _storesSetAside.Clear();
 
     /// <summary>Copies the durable state, as a snapshot of the volume does. The node may be running.</summary>
     public DiskCopy CopyDisk() => new(Number, Disk.Copy(), _mark, LastMetadata);
 
-    /// <summary>Puts an earlier copy of the disk back while the node is down. The machine reboots. The copy can be reused.</summary>
-    public void RestoreDisk(DiskCopy copy)
+    /// <summary>Puts an earlier copy of the disk back while the node is down. The copy can be reused.</summary>
+    /// <param name="isMachineDown">Whether the machine reboots, so that a copy with unsynced writes counts as having lost them.</param>
+    public void RestoreDisk(DiskCopy copy, bool isMachineDown = true)
     {
         Check.That(Node is null && copy.Node == Number, "a node gets its own disk back, while it is down");
         var restored = copy.Store.Copy();
         restored.IsCold = Disk.IsCold;
         (Disk, _mark, SnapshotMark, _formerMember) = (restored, copy.Mark, null, null);
-        _lastMetadata = copy.Metadata;
+        (_lastMetadata, _earlierCopy) = (copy.Metadata, restored);
         _hasHadOtherDisk = true;
-        _boot++;
+        _boot += isMachineDown ? 1 : 0;
     }
 
     /// <summary>Makes a snapshot of <c>coterie snapshot</c> the store while the node is down, as the manual's rollback does.</summary>
@@ -367,7 +387,7 @@ public sealed class SimulatedNode
                 await node.StopAsync();
                 Leave();
             }
-            else if (failure is OldStoreException or TimelineChangedException)
+            else if (failure is OldStoreException or RestartException or DamagedStoreException)
             {
                 RestartAfter(failure);
                 return;
@@ -377,7 +397,7 @@ public sealed class SimulatedNode
                 _simulation.Fail($"n{Number} stopped itself: {failure}");
             }
         }
-        catch (Exception) when (Node is { Failed: { IsCompletedSuccessfully: true, Result: OldStoreException or TimelineChangedException } })
+        catch (Exception) when (Node is { Failed: { IsCompletedSuccessfully: true, Result: OldStoreException or RestartException } })
         {
             RestartAfter(await Node.Failed);
             return;
@@ -446,6 +466,14 @@ public sealed class SimulatedNode
             return;
         }
 
+        if (failure is DamagedStoreException)
+        {
+            _probes.Hit("damaged store set aside");
+            _storesSetAside.Add(Disk);
+            MoveStoreAway();
+            return;
+        }
+
         _probes.Hit("restart on another timeline");
         Crash(silent: false);
         Start();
@@ -484,6 +512,7 @@ public sealed class SimulatedNode
         Random = _random,
         Logging = new SimulatedLogging(_simulation, _log, _probes, Machine.Name),
         MayHaveLostWrites = _options.NoticesLoss && _mark is { HasLost: true },
+        Damage = () => BadBlock?.Found,
         SnapshotMark = _options.NoticesRollbacks ? SnapshotMark : null,
         RemoveSnapshotMark = () => SnapshotMark = null,
         HasStoreSetAside = () => _storesSetAside.Count > 0,

@@ -37,6 +37,10 @@ public enum FaultKind : byte
     WrongClock,
     AlterDatacenters,
     Upgrade,
+    BadBlock,
+
+    /// <summary>Has no weight. The swarm injects it once, after the others are healed: see <see cref="Swarm.UnmountedVolume"/>.</summary>
+    Unmount,
 
     /// <summary>Has no weight. The swarm injects it once, after the others are healed: see <see cref="Swarm.LostMajority"/>.</summary>
     TakeOver,

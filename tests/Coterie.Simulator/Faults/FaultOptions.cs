@@ -55,6 +55,9 @@ public sealed record FaultOptions
     /// <summary>The weight of starting a node from an earlier copy of its disk, where a lost disk would be allowed too.</summary>
     public int OldDisk { get; init; }
 
+    /// <summary>The weight of damaging some rows of a disk for good. It counts as a lost disk, since the node replaces its store.</summary>
+    public int BadBlock { get; init; }
+
     /// <summary>The weight of partitioning one data centre from all others.</summary>
     public int CutDatacenter { get; init; }
 

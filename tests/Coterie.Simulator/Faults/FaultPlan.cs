@@ -45,6 +45,7 @@ public sealed class FaultPlan
         _losses = new LossRule(cluster, options.SparesDatacenters);
         Upgrade = new RollingUpgrade(cluster, _random, Note);
         Members = new MemberFaults(this, cluster, options, _random, _losses);
+        BadBlocks = new BadBlocks(this, cluster, _random, _losses);
         _faults =
         [
             (FaultKind.Kill, options.Kill, () => Crash(Draw(), silent: false)),
@@ -81,6 +82,7 @@ public sealed class FaultPlan
             (FaultKind.WrongClock, options.WrongClock, () => SetClockWrong(Draw())),
             (FaultKind.AlterDatacenters, options.AlterDatacenters, Members.AlterDatacenters),
             (FaultKind.Upgrade, options.Upgrade, Upgrade.Step),
+            (FaultKind.BadBlock, options.BadBlock, () => BadBlocks.Inject(Draw())),
         ];
         _faults = Array.FindAll(_faults, fault => fault.Weight > 0 && options.Only?.Contains(fault.Kind) != false);
         cluster.Simulation.Network.StallChance = options.StallChance;
@@ -108,6 +110,8 @@ public sealed class FaultPlan
     internal RollingUpgrade Upgrade { get; }
 
     internal MemberFaults Members { get; }
+
+    internal BadBlocks BadBlocks { get; }
 
     private bool AreAllWhole => _cluster.Nodes.All(static node => node.IsWhole);
 
@@ -354,7 +358,8 @@ public sealed class FaultPlan
     {
         const int parts = 8;
         var part = (uint)_random.Next(parts);
-        node.Disk.IsDamaged = (area, key) => area == StorageArea.Data && XxHash32.HashToUInt32(key) % parts == part;
+        node.Disk.IsDamaged = (area, key) =>
+            node.BadBlock?.Fails(area, key) == true || (area == StorageArea.Data && XxHash32.HashToUInt32(key) % parts == part);
         Note($"damaged an eighth of the data of {node.Machine.Name}");
     }
 
@@ -429,7 +434,7 @@ public sealed class FaultPlan
         }
 
         // Peers keep a later start durably, so the node may return amid any faults, unless they add peers that know nothing or drop copies.
-        FaultKind[] unsuited = [FaultKind.Join, FaultKind.Remove, FaultKind.LoseStore, FaultKind.Alter];
+        FaultKind[] unsuited = [FaultKind.Join, FaultKind.Remove, FaultKind.LoseStore, FaultKind.BadBlock, FaultKind.Alter];
         var returnsLater = !unsuited.Any(MayInject) && _random.Chance(0.7);
         if (returnsLater && node.Machine.Process is not null)
         {

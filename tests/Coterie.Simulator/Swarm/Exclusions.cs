@@ -13,7 +13,8 @@ public static class Exclusions
         ([FaultKind.FailSync], [Layout.PeriodicSync]),
         (
             [Feature.WritesAtOne, Feature.WritesAtAny, Feature.EventualItems],
-            [FaultKind.LoseStore, FaultKind.OldDisk, FaultKind.Remove, Layout.PeriodicSync]),
+            [FaultKind.LoseStore, FaultKind.BadBlock, FaultKind.OldDisk, FaultKind.Remove, Layout.PeriodicSync]),
+        ([FaultKind.Unmount], [Layout.TwoCopies, Layout.ThreeCopies]),
         ([Feature.WritesAtAll], [FaultKind.OldDisk, FaultKind.Remove]),
         (
             [Feature.SweptRows, Feature.ExpiringRows, Feature.MaxTtl],

@@ -80,7 +80,7 @@ public sealed class SwarmPlan
     public bool Sweeps => HasAny(Feature.SweptRows, Feature.ExpiringRows, Feature.MaxTtl);
 
     /// <summary>Whether nodes or disks can be lost, or a disk's last writes.</summary>
-    public bool LosesDisks => HasAny(FaultKind.LoseStore, FaultKind.OldDisk, FaultKind.Remove, Layout.PeriodicSync);
+    public bool LosesDisks => HasAny(FaultKind.LoseStore, FaultKind.BadBlock, FaultKind.OldDisk, FaultKind.Remove, Layout.PeriodicSync);
 
     /// <summary>Whether some clients need the copies in their own data centre.</summary>
     public bool HasLocalLevels => HasAny(Feature.LocalQuorum, Feature.EachQuorum, Feature.LocalSerial, Feature.RegionalItems);
@@ -155,7 +155,7 @@ public sealed class SwarmPlan
 
                 // These get a higher chance, because many features exclude them, and LossRule often forbids them during a run.
                 FaultKind.OldDisk => 0.8,
-                FaultKind.LoseStore or FaultKind.Remove => 0.5,
+                FaultKind.LoseStore or FaultKind.BadBlock or FaultKind.Remove or FaultKind.Unmount => 0.5,
                 FaultKind.Upgrade or FaultKind.TakeOver => 0.2,
                 _ => share,
             };

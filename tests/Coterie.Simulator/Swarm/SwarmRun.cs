@@ -1,6 +1,7 @@
 using System.Net;
 using Coterie.Node;
 using Coterie.Simulator.Backups;
+using Coterie.Simulator.Checkers;
 using Coterie.Simulator.Cluster;
 using Coterie.Simulator.Faults;
 using Coterie.Simulator.Runs;
@@ -34,6 +35,7 @@ public sealed record SwarmRun : ClusterRun
         AwayMax = TimeSpan.FromSeconds(16),
         LoseStore = 3,
         OldDisk = 3,
+        BadBlock = 3,
         CutDatacenter = 3,
         Join = 2,
         Leave = 2,
@@ -119,8 +121,11 @@ public sealed record SwarmRun : ClusterRun
             Compactions.RunUntil(cluster, cluster.Simulation.RandomStream("compactions"), cluster.Simulation.Now + Span);
         }
 
+        var completeness = new CompletenessWatch(cluster);
+        completeness.Watch();
         faults.RunFor(Span);
         faults.HealAll();
+        faults.BadBlocks.AwaitReplaced(HealLimit);
         if (plan.Has(FaultKind.Upgrade) && random.Chance(0.7))
         {
             faults.Upgrade.Finish(HealLimit);
@@ -163,12 +168,18 @@ public sealed record SwarmRun : ClusterRun
             injected.Add(FaultKind.TakeOver);
         }
 
-        // The takeover's faults have made the network lose chunks again, even if it was skipped.
+        if (plan.Has(FaultKind.Unmount) && new UnmountedVolume(cluster, PassingFaultsOf(cluster, faults, plan)).TryRun())
+        {
+            injected.Add(FaultKind.Unmount);
+        }
+
+        // The faults of those two have made the network lose chunks again, even if they were skipped.
         cluster.Simulation.Network.StallChance = cluster.Simulation.Network.ResetChance = 0;
 
         injected.ForEach(kind => cluster.Probes.Hit($"injected: {kind}"));
         var met = Check(cluster, workloads.FindAll(workload => !early.Contains(workload)), report);
         report.Pairs = [.. report.Pairs.Union(Pair.Of(met, injected, plan.Layouts))];
+        report.Wrong = completeness.Wrong ?? report.Wrong;
         use.Observe();
     }
 

@@ -82,6 +82,7 @@ internal sealed class ClusterSurvey
         }
 
         var all = ConnectionFindings.Of(this)
+            .Concat(LossFindings.Of(this))
             .Concat(QuorumFindings.Of(this))
             .Concat(OldDiskFindings.Of(this))
             .Concat(NodeFindings.Of(this))

@@ -38,6 +38,9 @@ internal static class FindingKinds
     public const string QuorumLost = "quorum-lost";
     public const string VotersDown = "voters-down";
     public const string MajorityLost = "majority-lost";
+    public const string RowsLost = "rows-lost";
+    public const string WritesMayBeLost = "writes-may-be-lost";
+    public const string StoreDamaged = "store-damaged";
     public const string RequestsFail = "requests-fail";
     public const string DriverIgnoresPorts = "driver-ignores-ports";
     public const string SlowDisk = "slow-disk";

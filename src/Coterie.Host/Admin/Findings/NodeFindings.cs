@@ -176,14 +176,14 @@ internal static class NodeFindings
                 Kind = FindingKinds.ConfiguredAlone,
                 Effect = $"Clients would reach a second, empty cluster if {member.Name} lost its disk",
                 Cause = "it names only itself in InitialNodes",
-                Next = "In its configuration, replace `InitialNodes` with `Join` and name other members. Then restart it.",
+                Next = "In its configuration, replace `InitialNodes` with `Join` and name other members. A file needs no restart.",
             };
         }
     }
 
     private static string SetAside(StatusReport report) => report.StoresSetAside is [_, ..] stores
         ? $"Earlier stores take space: {string.Join(", ", stores)}. Move them to another disk. "
-            + "A `store.old-*` can also be deleted if all other nodes are up and whole. Dropped tables are kept while they exist. "
+            + "Do not delete them: one may have the only copy of some rows. Dropped tables are kept while they exist. "
         : "";
 
     private static string FreeSpace(StatusReport report) => report is { FreeBytes: { } free, DiskBytes: { } size }

@@ -65,6 +65,8 @@ internal sealed class NodeMeter : IDisposable
         _meter.CreateObservableGauge(
             "coterie.clock_offset_seconds", () => node.Time.WallClockError.TotalSeconds, null,
             "How far this node's clock is ahead of the other nodes' clocks; negative if it is behind");
+        Gauge("tables_with_lost_rows", "Tables with a range of which all copies were lost", () => LossReport.CountTables(node.Metadata, true));
+        Gauge("tables_missing_writes", "Tables that have lost a quorum of copies at once", () => LossReport.CountTables(node.Metadata, false));
         Gauge("floors_ahead", "Tables that refuse writes until coterie reset-floors is run", () => node.Deletes?.Index.FloorsAhead ?? 0);
         Gauge("time_confirmed", "1 while a majority confirms this node's time; otherwise most sweeps stop", () => node.Time.IsConfirmed ? 1 : 0);
         _meter.CreateObservableGauge("coterie.sick", SickByCause, null, "1 while this node is sick for that cause");

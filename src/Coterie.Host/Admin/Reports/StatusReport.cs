@@ -19,6 +19,12 @@ public sealed record StatusReport(
     /// <summary>The number of (table, replica group) pairs for which the node rejects reads while it recovers lost data.</summary>
     public int Incomplete { get; init; }
 
+    /// <summary>The cluster's losses of copies that no operator has accepted. Null from versions up to 0.13.0.</summary>
+    public IReadOnlyList<LossReport>? Losses { get; init; }
+
+    /// <summary>Why the reporting node's damaged store is not set aside yet. Null if no damage is known.</summary>
+    public string? DamagedStore { get; init; }
+
     /// <summary>The progress of current or imminent range movement. Null if there is none.</summary>
     public MovingReport? Moving { get; init; }
 

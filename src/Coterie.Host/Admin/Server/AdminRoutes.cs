@@ -92,6 +92,7 @@ internal static class AdminRoutes
         {
             ["/repair"] = new AdminJob { Begin = body => new(repairs.Begin(body)), Follow = repairs.Follow },
             ["/accept-loss"] = new AdminJob { Begin = new LossAcceptance(node).AcceptAsync },
+            [AcceptLossesJob.Path] = new AdminJob { Begin = new AcceptLossesJob(node).RunAsync },
             ["/reset-floors"] = new AdminJob { Begin = new ResetFloorsJob(node).RunAsync },
             ["/leave"] = new AdminJob { Begin = members.LeaveAsync },
             ["/shrink"] = new AdminJob { Begin = members.ShrinkAsync },
@@ -131,6 +132,8 @@ internal static class AdminRoutes
             Feeds = [.. node.FeedBacklogs.Select(static feed => new FeedReport(feed.Keyspace, feed.Table, feed.Writes, feed.Age.TotalSeconds))],
             HeldSweeps = [.. node.HeldSweeps.Select(HeldSweepReport.Of)],
             Incomplete = node.Incomplete ?? 0,
+            Losses = LossReport.AllOf(node.Metadata),
+            DamagedStore = node.DamagedStoreObstacle,
             Moving = ClusterReports.Moving(node.Metadata, await ProgressAsync(node, gone)),
             JoinObstacle = status.Obstacle,
             OldDisk = status.State == ServiceState.Held,

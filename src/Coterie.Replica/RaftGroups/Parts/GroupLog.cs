@@ -38,6 +38,9 @@ internal static partial class GroupLog
     [LoggerMessage(Level = LogLevel.Warning, Message = "Group {Group} had lost its majority, and continues from this member's copy")]
     public static partial void Restarted(ILogger logger, GroupId group);
 
+    [LoggerMessage(Level = LogLevel.Error, Message = "Group {Group}: its log is damaged, so this member does not start: {Reason}")]
+    public static partial void LogDamaged(ILogger logger, GroupId group, string reason);
+
     [LoggerMessage(Level = LogLevel.Information, Message = "Group {Group}: all rows are here")]
     public static partial void Fetched(ILogger logger, GroupId group);
 

@@ -27,7 +27,13 @@ public sealed record GroupParts
 
     public required GroupTables GroupTables { get; init; }
 
-    public required ClosedGroups Closed { get; init; }
+    public required MemberStates States { get; init; }
+
+    /// <summary>Whether this node has lost its whole store, and the table may have existed before that.</summary>
+    public Func<StorageId, bool> WasEmptied { get; init; } = static _ => false;
+
+    /// <summary>Whether a read has found the store damaged.</summary>
+    public Func<bool> IsDamaged { get; init; } = static () => false;
 
     internal HeldLogs HeldLogs { get; } = new();
 

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Coterie.Cluster.Metadata.View;
 using Coterie.Cluster.Ring;
 using Coterie.Model.Keys;
+using Coterie.Model.Metadata.Losses;
 using Coterie.Model.Metadata.Ring;
 using Coterie.Model.Schema;
 
@@ -72,13 +73,27 @@ public sealed class GroupTables(IMetadataView metadata, ReplicaMaps maps)
     /// <summary>The group's key ranges of one table, in key order. Empty if the table is not kept.</summary>
     public List<KeyRange> RangesOf(GroupId group, StorageId table) => RangesIn(Tables().Where(one => one.Table == table), [group]);
 
-    /// <summary>The Raft groups of the tokens above <paramref name="after"/> up to <paramref name="end"/>; none if leaderless.</summary>
-    public IEnumerable<GroupId> GroupsOf(StorageId table, Token after, Token end) =>
-        from one in Tables()
-        where one.Table == table
-        from @group in one.Map.Groups
-        where @group.Ranges.Any(range => range.Start.Value < end.Value && range.End.Value > after.Value)
-        select @group.Id;
+    /// <summary>The tables that have rows in the group, including dropped ones.</summary>
+    public List<StorageId> TablesOf(GroupId group) =>
+        [.. Tables().Where(one => one.Map.Groups.Any(other => other.Id == group)).Select(static one => one.Table)];
+
+    /// <summary>What a member of the group has lost if it remembers no term. Nothing below format level 13.</summary>
+    /// <param name="wasEmptied">See <see cref="GroupParts.WasEmptied"/>.</param>
+    public GroupLoss LossOf(ReplicaGroup group, Func<StorageId, bool> wasEmptied)
+    {
+        var current = metadata.Current;
+
+        // Until the loss of the store is recorded, even the next table counts as emptied, and an acceptance may be of an earlier loss.
+        var isRecorded = !wasEmptied(new StorageId(current.NextStorageId));
+        var lost = TablesOf(group.Id).FindAll(table => wasEmptied(table));
+        var kept = current.TablesInUse.Select(static table => table.StorageId).Intersect(lost);
+        return kept.Any(table => !isRecorded || !current.HasLoss(LossKind.Accepted, table, group.Present)) ? GroupLoss.Rows
+            : lost.Count > 0 || (wasEmptied(default) && !CanStartEmpty(group.Roster)) ? GroupLoss.GivenUp
+            : GroupLoss.None;
+
+        // Any other group's members, or its first rows, follow from a log.
+        static bool CanStartEmpty(RaftRoster roster) => roster.Parent is null && roster.Nodes.Length == roster.Founders;
+    }
 
     /// <summary>The group that the token belongs to.</summary>
     public GroupId? GroupOf(StorageId table, Token token)

@@ -3,6 +3,7 @@ using Coterie.Raft;
 using Coterie.Replica.RaftGroups.Parts;
 using Coterie.Replica.RaftGroups.StateMachine;
 using Coterie.Replica.RaftGroups.Store;
+using Coterie.Replica.Tables;
 using Coterie.Storage.Writer;
 
 namespace Coterie.Replica.RaftGroups.Restore;
@@ -26,6 +27,7 @@ internal sealed class MemberRestore : IAsyncDisposable
     private readonly GroupId _group;
     private PassiveReturn? _return;
     private bool _isPassiveKept;
+    private bool _hasBeenVoter;
     private (LogPosition? Position, long Stamp)? _fetched;
     private NodeId _source;
     private LogPosition? _position;
@@ -51,17 +53,20 @@ internal sealed class MemberRestore : IAsyncDisposable
         _group = member.Store.Group;
         member.NeedsRows = needsRows;
         _return = _core.IsPassive ? new PassiveReturn(_parts, () => member.Group) : null;
-        SetClosed();
+        SetState();
     }
 
     /// <summary>True while the log is being restarted, on disk and then in memory. No other log write may start meanwhile.</summary>
     public bool IsRestarting { get; private set; }
 
+    /// <summary>What a majority of the members has lost, if no member remembers a leader. Such a group does not start by itself.</summary>
+    public GroupLoss Loss { get; private set; }
+
     /// <summary>Schedules a fetch of all rows as of the snapshot's position or later, because the leader has compacted entries needed here.</summary>
     public void RequestFetch(RaftFetch fetch)
     {
         (_member.NeedsRows, _source, _position, _membership, _ticksToFetch) = (true, _member.NodeAt(fetch.From) ?? _parts.Self, fetch.Position, fetch.Membership, 0);
-        SetClosed();
+        SetState();
     }
 
     /// <summary>Schedules a fetch of all rows, because those here are wrong. The log stays, so the member still votes and counts.</summary>
@@ -71,7 +76,7 @@ internal sealed class MemberRestore : IAsyncDisposable
         {
             GroupLog.Outvoted(_parts.Logger, _group);
             (_member.NeedsRows, _ticksToFetch) = (true, 0);
-            SetClosed();
+            SetState();
         }
     }
 
@@ -85,14 +90,24 @@ internal sealed class MemberRestore : IAsyncDisposable
         }
 
         GroupLog.Restarted(_parts.Logger, _group);
-        (_return, _isPassiveKept) = (null, _isPassiveKept || _core.IsPassive);
+        (_return, _isPassiveKept, Loss) = (null, _isPassiveKept || _core.IsPassive, GroupLoss.None);
         _core.ContinueAlone(restart.Term);
-        SetClosed();
+        SetState();
+    }
+
+    /// <summary>A member that joins is filling until its log makes it a voter, for which it must have caught up.</summary>
+    public void LogChanged()
+    {
+        if (!_hasBeenVoter && _core.Log.Membership.IsVoter(_member.MemberId))
+        {
+            SetState();
+        }
     }
 
     /// <param name="isLogIdle">True if no write of a term or vote is pending.</param>
     public void Tick(bool isLogIdle)
     {
+        LogChanged();
         if (_fetched is { } fetched && _fetching.IsCompleted && (isLogIdle || fetched.Position is null))
         {
             _fetched = null;
@@ -195,7 +210,7 @@ internal sealed class MemberRestore : IAsyncDisposable
             }
 
             (_member.NeedsRows, _position) = (false, null);
-            SetClosed();
+            SetState();
             GroupLog.Fetched(_parts.Logger, _group);
             _state.Restored(position, stamp);
             _restored();
@@ -223,31 +238,37 @@ internal sealed class MemberRestore : IAsyncDisposable
             return;
         }
 
+        if (back.LossOfMajority.GetValueOrDefault() is var loss && loss != Loss)
+        {
+            Loss = loss;
+            SetState();
+        }
+
         var hasAll = back.Committed is { } committed && _state.Applied >= committed && !_member.NeedsRows;
-        if (back.HasNeverHadLeader || hasAll)
+        if (back.LossOfMajority == GroupLoss.None || hasAll)
         {
             if (isLogIdle)
             {
                 _core.EndPassive(back.HighestTerm);
                 (_return, _isPassiveKept) = (null, true);
-                SetClosed();
+                SetState();
                 GroupLog.Counts(_parts.Logger, _group);
             }
         }
         else if (back.Committed is null && --_ticksToAsk < 0)
         {
             _ticksToAsk = PauseTicks;
-            _asking = AskAsync(back, _member.Leader);
+            _asking = AskAsync(back, _member.Leader, _core.Term);
         }
     }
 
-    private async Task AskAsync(PassiveReturn back, NodeId? leader)
+    private async Task AskAsync(PassiveReturn back, NodeId? leader, long term)
     {
         // The caller holds a lock, and no message may be sent under one.
         await Task.Yield();
         try
         {
-            await back.AskAsync(leader, _stopping.Token);
+            await back.AskAsync(leader, term, _stopping.Token);
         }
         catch (OperationCanceledException)
         {
@@ -268,5 +289,16 @@ internal sealed class MemberRestore : IAsyncDisposable
         }
     }
 
-    private void SetClosed() => _parts.Closed.Set(_group, _member.NeedsRows || _return is not null);
+    private void SetState()
+    {
+        if (!_member.IsStopped)
+        {
+            _hasBeenVoter |= _core.Log.Membership.IsVoter(_member.MemberId);
+            var state = Loss != GroupLoss.None ? RangeState.Lost
+                : _member.NeedsRows || _return is not null ? RangeState.Recovering
+                : _hasBeenVoter ? RangeState.Complete
+                : RangeState.Filling;
+            _parts.States.Set(_group, state);
+        }
+    }
 }

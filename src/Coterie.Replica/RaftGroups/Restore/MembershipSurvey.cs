@@ -1,4 +1,5 @@
 using Coterie.Cluster;
+using Coterie.Cluster.Ring;
 using Coterie.Cluster.Transport;
 using Coterie.Model.Metadata;
 using Coterie.Model.Time;
@@ -13,7 +14,8 @@ namespace Coterie.Replica.RaftGroups.Restore;
 /// It can for a node without tokens, which enters a group only through a stored roster. Such a node is not asked: it may have died as it
 /// joined.
 /// </remarks>
-public sealed class MembershipSurvey(ClusterContext cluster, LostMemberships lost) : BackgroundLoop
+/// <param name="emptied">Returns the groups that may have had rows on a store that this node has lost. No peer may remember those.</param>
+public sealed class MembershipSurvey(ClusterContext cluster, LostMemberships lost, Func<IEnumerable<ReplicaGroup>> emptied) : BackgroundLoop
 {
     private static readonly Backoff Backoff = new(TimeSpan.FromMilliseconds(100), TimeSpan.FromSeconds(5));
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(5);
@@ -63,7 +65,10 @@ public sealed class MembershipSurvey(ClusterContext cluster, LostMemberships los
     {
         try
         {
-            await lost.RecordAsync(_answers.Values.SelectMany(static answer => answer.Memberships).Union(Assumed(metadata)).ToHashSet());
+            var own = emptied().Where(group => group.Present.Contains(cluster.Self))
+                .Select(group => GroupMembership.Of(cluster.Self, group.Id, group.Roster));
+            var reported = _answers.Values.SelectMany(static answer => answer.Memberships);
+            await lost.RecordAsync(reported.Union(Assumed(metadata)).Union(own).ToHashSet());
             return true;
         }
         catch (IOException)

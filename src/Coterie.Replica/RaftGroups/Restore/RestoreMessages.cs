@@ -33,11 +33,14 @@ internal readonly record struct TermReply(long Term, long Committed)
 {
     public const long NotLeading = -1;
 
+    /// <summary>What the sender has lost. It is sent in place of the commit index, as a number below -1, from format level 13.</summary>
+    public GroupLoss Loss { get; init; }
+
     public byte[] ToBytes()
     {
         var bytes = new ArrayBufferWriter<byte>(2 * sizeof(long));
         bytes.WriteInt64(Term);
-        bytes.WriteInt64(Committed);
+        bytes.WriteInt64(Loss == GroupLoss.None ? Committed : NotLeading - (long)Loss);
         return bytes.WrittenSpan.ToArray();
     }
 
@@ -45,8 +48,10 @@ internal readonly record struct TermReply(long Term, long Committed)
     public static TermReply Read(ReadOnlySpan<byte> body)
     {
         var reader = new ByteReader(body);
-        var reply = new TermReply(reader.ReadInt64(), reader.ReadInt64());
+        var (term, committed) = (reader.ReadInt64(), reader.ReadInt64());
         reader.ExpectEnd("what a member says of its term");
-        return reply.Term >= 0 && reply.Committed >= NotLeading ? reply : throw new MalformedDataException("a term or an index that cannot be");
+        return term < 0 || committed < NotLeading - (long)GroupLoss.Rows
+            ? throw new MalformedDataException("a term or an index that cannot be")
+            : new TermReply(term, Math.Max(committed, NotLeading)) { Loss = (GroupLoss)Math.Max(0, NotLeading - committed) };
     }
 }

@@ -14,6 +14,7 @@ internal sealed class RestoreSource(MemberContext member, GroupStateMachine stat
     /// <summary>Builds the reply to a member that has lost its disk, and discards that member's acknowledgements.</summary>
     public TermReply TermFor(NodeId asker)
     {
+        var loss = member.Parts.GroupTables.LossOf(member.Group, member.Parts.WasEmptied);
         using (member.Gate.Enter())
         {
             var core = member.Core;
@@ -25,7 +26,10 @@ internal sealed class RestoreSource(MemberContext member, GroupStateMachine stat
 
             // Report the commit index only after hearing that the requester is passive. Until then, a delayed old acknowledgement could still count.
             var leads = index >= 0 && _heardPassive[index] && core is { Role: RaftRole.Leader, KnowsCommitted: true };
-            return new TermReply(core.Term, leads ? core.Log.Committed : TermReply.NotLeading);
+            return new TermReply(core.Term, leads ? core.Log.Committed : TermReply.NotLeading)
+            {
+                Loss = core is { IsPassive: true, Term: 0 } ? loss : GroupLoss.None,
+            };
         }
     }
 

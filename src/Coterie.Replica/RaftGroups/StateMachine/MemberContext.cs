@@ -2,6 +2,7 @@ using Coterie.Cluster.Ring;
 using Coterie.Model.Threading;
 using Coterie.Raft;
 using Coterie.Replica.RaftGroups.Store;
+using Coterie.Replica.Tables;
 
 namespace Coterie.Replica.RaftGroups.StateMachine;
 
@@ -51,11 +52,11 @@ internal sealed class MemberContext(GroupParts parts, ReplicaGroup group, GroupS
     /// <summary>True if a comparison is finding this member's rows to differ from a majority's.</summary>
     public bool IsOutvoted => _outvotedAt is { } at && parts.Time.GetElapsedTime(at) < OutvotedFor;
 
-    /// <summary>True if this member's rows are missing or wrong. It then leads only if no other member can.</summary>
-    public bool IsUnfit => NeedsRows || IsOutvoted;
+    /// <summary>True if this member's rows are missing, wrong or damaged. It then leads only if no other member can.</summary>
+    public bool IsUnfit => NeedsRows || IsOutvoted || parts.IsDamaged();
 
     /// <summary>True if reads are refused: rows are missing, or the member lost its disk and is still passive.</summary>
-    public bool IsClosed => parts.Closed.Contains(store.Group);
+    public bool IsClosed => parts.States.Of(store.Group) != RangeState.Complete;
 
     public void SetOutvoted(bool isOutvoted) => _outvotedAt = isOutvoted ? parts.Time.GetTimestamp() : null;
 

@@ -248,6 +248,10 @@ internal sealed class GroupStore(GroupId group)
         Put(batch, state);
     }
 
+    /// <summary>Lets the member go on counting after a loss in which it has forgotten nothing.</summary>
+    /// <param name="lastLoss">The incarnation that the node took at that loss.</param>
+    public void KeepActive(StorageBatch batch, long lastLoss) => PutCounts(batch, lastLoss);
+
     /// <summary>Compacts the log on disk, so that it starts after this position, unless a fetch has made it start later.</summary>
     /// <param name="stamp">The timestamp of the last command up to that position.</param>
     public void Shorten(StorageBatch batch, LogPosition before, Membership membership, long stamp)

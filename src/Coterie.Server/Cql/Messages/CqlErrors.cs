@@ -6,6 +6,7 @@ using Coterie.Cql;
 using Coterie.Model.Consistency;
 using Coterie.Model.Deletes;
 using Coterie.Model.Metadata;
+using Coterie.Model.Metadata.Losses;
 using Coterie.Model.Time;
 using Coterie.Protocol;
 
@@ -217,6 +218,7 @@ internal static class CqlErrors
 
     private static string TextOf(in RequestOutcome outcome, ConsistencyLevel level, bool isCounted) => outcome.Result switch
     {
+        _ when outcome.IsRangeLost => RangeLoss.Advice,
         _ when outcome.LacksLeader => Text($"{outcome.Answered} replicas are alive, but they have not elected a leader yet"),
         _ when outcome.IsFloorAhead => FloorReset.Advice,
         RequestResult.Unavailable when isCounted => Text($"Cannot reach as many replicas as {PayloadRequest.RequiredKey} asks for: {outcome.Required} are required, {outcome.Answered} are alive"),

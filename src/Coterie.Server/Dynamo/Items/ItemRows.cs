@@ -6,6 +6,7 @@ using Coterie.Dynamo;
 using Coterie.Dynamo.Tables;
 using Coterie.Model.Consistency;
 using Coterie.Model.Deletes;
+using Coterie.Model.Metadata.Losses;
 using Coterie.Model.Reads;
 using Coterie.Model.Schema;
 using Coterie.Model.Time;
@@ -190,6 +191,8 @@ internal sealed class ItemRows(ExecutionServices services)
 
     public static DynamoException ErrorOf(in RequestOutcome failure) => failure.Result switch
     {
+        RequestResult.Unavailable when failure.IsRangeLost => DynamoException.Unavailable(RangeLoss.Advice),
+        _ when failure.IsRangeLost => DynamoException.Internal(RangeLoss.Advice),
         _ when failure.LacksLeader => DynamoException.Unavailable("The replicas have not elected a leader yet"),
         RequestResult.Unavailable => DynamoException.Unavailable($"Fewer than {failure.Required} replicas are up"),
         RequestResult.Overloaded => DynamoException.Throttled("The cluster is overloaded"),

@@ -1,7 +1,8 @@
 using System.Diagnostics;
 using System.Runtime.InteropServices;
+using Coterie.Processes.Fixtures;
 
-namespace Coterie.Processes.Fixtures;
+namespace Coterie.Processes.Disk;
 
 /// <summary>
 /// A node's data directory on an ext4 file system in a file, whose power can be cut. It is mounted in a namespace that only the node sees,
