@@ -1,5 +1,6 @@
 using Coterie.Cluster.Transport;
 using Coterie.Model.Metadata.Drops;
+using Coterie.Model.Metadata.Losses;
 using Coterie.Simulator.Backups;
 using Coterie.Simulator.Cluster;
 using Coterie.Simulator.Mistakes;
@@ -111,9 +112,19 @@ internal sealed class EventScript(ClusterEvent happening, bool isWhileDropped = 
                 break;
         }
 
-        _script.Await(() => Cluster.Nodes.Count == members && Cluster.Nodes.All(node => node.IsWhole
-            && node.Node is { RecoversVotes: false, Metadata: { Ring.IsMoving: false } known } && known.Nodes.Count == members));
+        // The keyspace with one copy may have lost ranges. What other nodes keep for them must arrive once that is accepted.
+        _script.Await(() => IsAtRest() || _script.Lost(LossKind.AllCopies).Count > 0);
+        if (!IsAtRest())
+        {
+            _script.Wait(5);
+            Cluster.AcceptLosses(LossKind.AllCopies);
+            _script.Await(IsAtRest);
+        }
+
         dropped.ForEach(Undrop);
+
+        bool IsAtRest() => Cluster.Nodes.Count == members && Cluster.Nodes.All(node => node.IsWhole
+            && node.Node is { RecoversVotes: false, Metadata: { Ring.IsMoving: false } known } && known.Nodes.Count == members);
     }
 
     /// <summary>Brings back the dropped keyspace that had this name.</summary>
