@@ -134,12 +134,15 @@ public sealed class LaterGroupTests
         Assert.NotEqual(CqlOutcome.Ok, script.AskOnce(Insert, node: 0, Quorum).Outcome);
     });
 
-    /// <summary>The planted mistake: peers report no memberships, so the node takes its old group for a later one.</summary>
+    /// <summary>
+    /// The planted mistake: peers report no memberships, so the node takes its old group for a later one. Its own record of the emptying
+    /// would prevent that too, and is left out with them.
+    /// </summary>
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
     public void A_restart_during_the_recovery_loses_a_write_only_if_peers_report_no_group(bool isMistaken) =>
-        Run(Usual, LeaderBased, script =>
+        Run(Usual with { Engine = engine => isMistaken ? new UnnoticedEmptying(engine) : engine }, LeaderBased, script =>
         {
             var (holder, emptied, lagging) = (script.Cluster.Nodes[0], script.Cluster.Nodes[1], script.Cluster.Nodes[2]);
             lagging.Kill();
