@@ -122,6 +122,13 @@ internal sealed class MetadataProposer(
             return false;
         }
 
+        // An emptied node had no log to compare when it connected. Only a pull checks that the voter's log continues its own.
+        if (change is LoseVotes && decision.Ahead is { } source)
+        {
+            await catchUp.FromAsync(source.Voter, cancellationToken);
+            return log.Current.Epoch >= epoch;
+        }
+
         try
         {
             if (!await log.LearnAsync(epoch, decided.Value))
