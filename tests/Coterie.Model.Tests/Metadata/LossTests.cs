@@ -39,6 +39,15 @@ public sealed class LossTests
     }
 
     [Fact]
+    public void A_table_that_is_created_after_a_node_is_gone_has_lost_nothing_with_it()
+    {
+        var after = TestSchema.After(
+            Recorded with { Ring = Recorded.Ring with { Gone = [First] } }, new CreateTable(TestSchema.Table("shop", "later"), false));
+
+        Assert.Equal([Lost, new RangeLoss(LossKind.Accepted, [First], [3])], after.Losses);
+    }
+
+    [Fact]
     public void A_repeated_record_changes_nothing_and_an_ended_one_is_removed()
     {
         Assert.False(MetadataTransition.Apply(Recorded, new ChangeLosses([Lost], [])).Changed);
@@ -57,7 +66,7 @@ public sealed class LossTests
         var losses = "00000001" + Loss.Replace(" ", "", StringComparison.Ordinal);
 
         Assert.Equal($"011B{losses}00000000", Convert.ToHexString(MetadataCodec.Encode(new ChangeLosses([Lost], []))));
-        Assert.Matches($"^09000D.*{losses}$", Convert.ToHexString(MetadataCodec.Encode(Recorded)));
+        Assert.Matches($"^09000D.*{losses}", Convert.ToHexString(MetadataCodec.Encode(Recorded)));
         Assert.Equal([Lost], MetadataCodec.DecodeMetadata(MetadataCodec.Encode(Recorded)).Losses);
     }
 

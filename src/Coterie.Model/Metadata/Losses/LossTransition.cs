@@ -21,29 +21,35 @@ internal static class LossTransition
     /// Follows any other change. An acceptance ends when one of its nodes loses its copies again. Removing a node for good accepts the
     /// loss, since the operator has confirmed it; replacing one does not, since nobody was asked.
     /// </summary>
-    public static ClusterMetadata Follow(ClusterMetadata metadata, MetadataChange change)
+    /// <param name="firstNew">The least storage id that the change may have given. Nodes that are gone never had such a table.</param>
+    public static ClusterMetadata Follow(ClusterMetadata metadata, MetadataChange change, uint firstNew)
     {
         if (metadata.FormatLevel < RangeLoss.Since)
         {
             return metadata;
         }
 
-        var next = metadata with { Losses = metadata.Losses.RemoveAll(loss => loss.Kind == LossKind.Accepted && Voids(change, loss)) };
-        if (change is RemoveNode { IsGone: true } or TakeOver { Gone.IsEmpty: false } && next.Losses.Length < Limits.LossesMax)
+        var gone = metadata.Ring.Gone;
+        var next = metadata with
         {
-            next = Add(next, new RangeLoss(LossKind.Accepted, metadata.Ring.Gone, [.. StoredTables(metadata)]));
+            Losses = metadata.Losses.RemoveAll(loss => loss.Kind == LossKind.Accepted && Voids(change, loss, gone)),
+        };
+        if (!gone.IsEmpty && next.Losses.Length < Limits.LossesMax)
+        {
+            var least = change is RemoveNode { IsGone: true } or TakeOver { Gone.IsEmpty: false } ? 0 : firstNew;
+            next = Add(next, new RangeLoss(LossKind.Accepted, gone, [.. StoredTables(metadata).Where(table => table >= least)]));
         }
 
         return Pruned(next);
     }
 
-    private static bool Voids(MetadataChange change, RangeLoss accepted) => change switch
+    private static bool Voids(MetadataChange change, RangeLoss accepted, ImmutableSortedSet<NodeId> gone) => change switch
     {
         LoseVotes loss => accepted.Nodes.Contains(loss.Node),
         AddNode { Replaces: { } replaced } => accepted.Nodes.Contains(replaced),
 
         // A takeover does not always name the node whose loss it records.
-        TakeOver => true,
+        TakeOver => !gone.IsSupersetOf(accepted.Nodes),
         _ => false,
     };
 
