@@ -110,20 +110,36 @@ public sealed class LostRangeTests
     [Theory]
     [InlineData(Leaderless)]
     [InlineData(LeaderBased)]
-    public void All_three_copies_of_a_range_come_back_without_a_command(string kind) => Run(Nodes(7), 3, kind, script =>
-    {
-        var volumes = script.Unmount(ReplicasOfOneRange(script));
-        script.AwaitLoss(LossKind.AllCopies);
-        script.Mount(volumes);
-        script.Await(() => script.Lost(LossKind.AllCopies).Count == 0);
-        if (kind == LeaderBased)
+    public void All_three_copies_of_a_range_come_back_without_a_command(string kind) => Script.Run(
+        Nodes(7) with { Datacenters = 2 },
+        script =>
         {
-            // Other groups have lost two members of three.
-            script.AwaitLinks();
-            script.TakeOver();
-        }
+            script.Must(
+                $"CREATE KEYSPACE r WITH replication = {{'class': 'NetworkTopologyStrategy', 'dc2': 3}}{kind}",
+                "CREATE TABLE r.t (k bigint PRIMARY KEY)");
+            script.Write("r", 0, RowCount, All);
+            script.Wait(1);
+            var volumes = script.Unmount(ReplicasOfOneRange(script));
+            script.AwaitLoss(LossKind.AllCopies);
+            script.Mount(volumes);
+            script.Await(() => script.Lost(LossKind.AllCopies).Count == 0);
+            Assert.Equal(Below(RowCount), script.KeysOf("r"));
+        });
 
-        Assert.Equal(Below(RowCount), script.KeysOf("r"));
+    [Theory]
+    [InlineData(Leaderless)]
+    [InlineData(LeaderBased)]
+    public void Stores_that_alone_have_writes_of_another_table_are_not_emptied(string kind) => Run(Nodes(5), 1, Leaderless, script =>
+    {
+        script.CreateTable("three", copies: 3, kind);
+        script.Write("three", 0, RowCount, All);
+        var volumes = script.Unmount(1, 2);
+        script.AwaitLoss(LossKind.AllCopies);
+        script.Wait(30);
+
+        script.Mount(volumes[0]);
+
+        ExpectHeld(script, script.Cluster.Nodes[1], "writes to the keyspace three that no other replica has");
     });
 
     [Fact]
