@@ -20,6 +20,10 @@ public sealed class AvailabilityTests
         Assert.Equal(["In shop, writes and reads still work at ONE and QUORUM"], Sentences(new FakeCluster().Kill(2)));
 
     [Fact]
+    public void No_level_is_said_to_work_in_a_keyspace_with_lost_rows() => Assert.Empty(Sentences(
+        new FakeCluster().Kill(2).ChangeAll(static report => report with { Losses = [new(HasNoCopy: true, ["id3"], ["shop.cart"])] })));
+
+    [Fact]
     public void The_last_node_serves_ONE_but_no_leader_based_writes()
     {
         var cluster = new FakeCluster().Kill(2, 3);

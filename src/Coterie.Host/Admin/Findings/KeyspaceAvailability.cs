@@ -33,11 +33,16 @@ internal sealed record KeyspaceAvailability(
 
     /// <summary>
     /// Returns a sentence for each group of keyspaces in the same state. Returns none while all members can serve reads and writes.
+    /// A keyspace with lost rows gets none, since those fail at every level.
     /// </summary>
     public static IEnumerable<string> Describe(ClusterSurvey survey) =>
         from one in survey.Members.Any(IsMissing) ? Of(survey) : []
+        where !HasLostRows(survey, one.Keyspace)
         group one.Keyspace by one.Describe() into same
         select $"In {List(same)}, {same.Key}";
+
+    private static bool HasLostRows(ClusterSurvey survey, string keyspace) => (survey.Newest?.Losses ?? [])
+        .Any(loss => loss.HasNoCopy && loss.Tables.Any(table => table.StartsWith($"{keyspace}.", StringComparison.Ordinal)));
 
     private static bool IsMissing(Member member) => !member.Peer.Removed && VoteTrouble(member) is not null;
 
