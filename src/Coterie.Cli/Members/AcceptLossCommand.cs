@@ -57,7 +57,7 @@ internal static class AcceptLossCommand
                 return await Removal.RefuseAsync("further losses were found meanwhile. Repeat the command to see them", ExitCodes.Failure);
             }
 
-            Console.WriteLine("The loss is accepted, and the tables take requests again. Restore their rows from a backup");
+            Console.WriteLine("The loss is accepted. Restore what these tables lack from a backup");
             return ExitCodes.Success;
         }
         catch (AdminRefusedException refusal) when (!refusal.IsOfAccess)

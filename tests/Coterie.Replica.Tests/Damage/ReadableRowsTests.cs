@@ -34,9 +34,13 @@ public sealed class ReadableRowsTests : IDisposable
 
             Assert.All(keys.GroupBy(static key => key[..(2 * DataKey.TokenStartBytes)]), partition =>
             {
-                var isSkippedWhole = partition.First().EndsWith("000110", StringComparison.Ordinal) && bad.Overlaps(partition);
+                var hasHeader = partition.First().EndsWith("000110", StringComparison.Ordinal);
+                var isSkippedWhole = hasHeader && bad.Overlaps(partition);
+
+                // Damage that follows a partition's last readable row may hide more of its rows.
+                var mayGoOn = hasHeader && bad.Contains(keys.ElementAtOrDefault(keys.IndexOf(partition.Last()) + 1) ?? "");
                 Assert.DoesNotContain(partition, key => read.Contains(key) && (isSkippedWhole || bad.Contains(key)));
-                Assert.True(bad.Overlaps(partition) || read.IsSupersetOf(partition), $"seed {seed} has lost an intact partition");
+                Assert.True(mayGoOn || bad.Overlaps(partition) || read.IsSupersetOf(partition), $"seed {seed} lost an intact partition");
             });
         }
     }

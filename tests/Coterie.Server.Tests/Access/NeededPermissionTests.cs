@@ -123,7 +123,7 @@ public sealed class NeededPermissionTests
         var changes = typeof(MetadataChange).Assembly.GetTypes().Where(static type => type.IsSubclassOf(typeof(MetadataChange)) && !type.IsSubclassOf(typeof(RoleChange)) && !type.IsSubclassOf(typeof(MembershipChange)) && !type.IsSubclassOf(typeof(DropChange)) && !type.IsAbstract);
         Type[] notOfCql =
         [
-            typeof(RaiseFactor),
+            typeof(RaiseFactor), typeof(Model.Metadata.Losses.ChangeLosses),
             typeof(FormCluster), typeof(RaiseFormatLevel), typeof(ChangeAddresses), typeof(ReplaceTable), typeof(ResetFloors),
             typeof(Model.Items.ChangeItemTable), typeof(Model.Feeds.BreakFeeds), typeof(RecordRollback),
         ];

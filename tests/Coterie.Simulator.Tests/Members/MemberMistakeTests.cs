@@ -10,6 +10,7 @@ public sealed class MemberMistakeTests
 {
     private const string Gone = "is gone, which was acknowledged";
     private const string Older = "had taken effect before";
+    private const string Lost = "All copies of these rows were lost";
 
     // These runs never cancel a departure: a cancelled move would hide the planted mistake.
     private static readonly RegisterRun Registers = WithoutCancelledLeaves(MemberRuns.Registers);
@@ -101,7 +102,7 @@ public sealed class MemberMistakeTests
     }
 
     private static void MustBeFound(RegisterRun run, Func<FrameTampering> mistake, int seedsMax) =>
-        Mistaken(run, mistake).MustBeFound(run, seedsMax, Gone, Older);
+        Mistaken(run, mistake).MustBeFound(run, seedsMax, Gone, Older, Lost);
 
     private static T WithoutCancelledLeaves<T>(T run)
         where T : ClusterRun => (T)(run with { Faults = run.Faults with { Keep = 0 } });

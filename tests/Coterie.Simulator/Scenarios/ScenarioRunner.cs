@@ -4,6 +4,7 @@ using System.Text;
 using Coterie.Cluster.Metadata.View;
 using Coterie.Model.Ids;
 using Coterie.Model.Metadata;
+using Coterie.Model.Metadata.Losses;
 using Coterie.Model.Metadata.Ring;
 using Coterie.Simulator.Client;
 using Coterie.Simulator.Cluster;
@@ -46,6 +47,7 @@ internal sealed class ScenarioRunner(ulong seed)
         ["keep", var node, "via", var other] => Order(Node(node), Node(other), static id => new KeepNode(id)),
         ["remove", var node, "via", var other] => Order(Node(node), Node(other), static id => new RemoveNode(id, IsGone: true)),
         ["take-over", "without", .. var gone, "via", var other] => Order(Node(other), known => new TakeOver([.. gone.Select(node => IdOf(Node(node), known))], [])),
+        ["accept-loss"] => Do(() => Cluster.AcceptLosses(LossKind.AllCopies)),
         ["within", var limit, "gone", var node] => AwaitGone(node, Span(limit)),
         ["start", var node] => Do(() => Node(node).Start()),
         ["lose", var node] => Do(() => Node(node).LoseStore()),
