@@ -18,7 +18,7 @@ namespace Coterie.Cluster.Metadata;
 /// </remarks>
 internal sealed class MetadataProposer(
     NodeId self, MetadataLog log, MetadataCatchUp catchUp, Distances distances, MetadataIo io, ILogger logger,
-    CancellationToken stopping)
+    Func<bool> hasLostStore, CancellationToken stopping)
 {
     private static readonly TimeSpan ChangeTimeout = TimeSpan.FromSeconds(6);
     private static readonly TimeSpan PauseFirst = TimeSpan.FromMilliseconds(20);
@@ -123,7 +123,7 @@ internal sealed class MetadataProposer(
         }
 
         // An emptied node had no log to compare when it connected. Only a pull checks that the voter's log continues its own.
-        if (change is LoseVotes && decision.Ahead is { } source)
+        if (change is LoseVotes && hasLostStore() && decision.Ahead is { } source)
         {
             await catchUp.FromAsync(source.Voter, cancellationToken);
             return log.Current.Epoch >= epoch;

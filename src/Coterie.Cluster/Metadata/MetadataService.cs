@@ -66,9 +66,10 @@ public sealed class MetadataService : IMetadataView, IMetadataChanger, IEpochGat
         };
         _catchUp = new MetadataCatchUp(_log, io.Messenger, self, io.Time, logger, _stopping.Token);
         _refresh = new MetadataRefresh(_log, _catchUp, self, liveness, io.Time, _stopping.Token);
-        _proposer = new MetadataProposer(self.Id, _log, _catchUp, new Distances(this, liveness), io, logger, _stopping.Token);
-        _announcer = new MetadataAnnouncer(io.Messenger, liveness, io.Time);
         _recovery = new VoterRecovery(store);
+        _proposer = new MetadataProposer(
+            self.Id, _log, _catchUp, new Distances(this, liveness), io, logger, () => _recovery.HasLostStore, _stopping.Token);
+        _announcer = new MetadataAnnouncer(io.Messenger, liveness, io.Time);
         _voter = new MetadataVoter(self, _log, _catchUp, new DurableAcceptor(store), _recovery, liveness, logger);
         _log.Changed += (_, _) => StopIfReplaced();
     }
