@@ -70,8 +70,8 @@ internal static class CreateTableBinder
                 : throw DynamoException.Validation($"The table belongs in keyspace {name}, which must have consistency = '{consistency.ToString().ToLowerInvariant()}' and does not");
         }
 
-        var copies = metadata.Nodes.Values.CountBy(static node => node.Datacenter).ToImmutableSortedDictionary(
-            static nodes => nodes.Key, static nodes => Math.Min(nodes.Value, ProvisionalFactors.Goal), StringComparer.Ordinal);
+        var copies = metadata.Nodes.Values.Select(static node => node.Datacenter).Distinct().ToImmutableSortedDictionary(
+            static name => name, name => ProvisionalFactors.Initial(metadata, name), StringComparer.Ordinal);
         var replication = new NetworkTopologyStrategy(copies);
         var provisional = ProvisionalFactors.Among(copies.Keys, replication);
         return new KeyspaceSchema(name, replication) { Consistency = consistency, Provisional = provisional };

@@ -12,13 +12,11 @@ internal sealed class RangeRemoval(KeyRange range, Action<KeyRange> evict) : Awa
 
     public override bool MayUseReserve => true;
 
-    public static void Add(StorageBatch batch, KeyRange keys)
+    public override void AppendTo(StorageBatch batch)
     {
-        batch.DeleteRange(StorageArea.Data, keys.Lower, keys.Upper);
-        PartitionStates.Remove(keys, batch);
+        batch.DeleteRange(StorageArea.Data, range.Lower, range.Upper);
+        PartitionStates.Remove(range, batch);
     }
-
-    public override void AppendTo(StorageBatch batch) => Add(batch, range);
 
     public override void Completed(WriteResult result)
     {

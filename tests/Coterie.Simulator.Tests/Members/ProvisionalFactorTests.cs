@@ -78,6 +78,16 @@ public sealed class ProvisionalFactorTests
     });
 
     [Fact]
+    public void A_DynamoDB_table_on_three_nodes_of_one_machine_has_one_provisional_copy()
+    {
+        var table = new Items.OneTable(Dynamo.Tables.TableMode.Global, new() { Nodes = 1, NodesPerMachine = 3 });
+
+        var keyspace = table.Cluster.Newest.Keyspaces["dynamodb"];
+
+        Assert.Equal((1, 1), (CopiesOf(keyspace.Replication), keyspace.Provisional.Count));
+    }
+
+    [Fact]
     public void Nodes_of_two_machines_and_of_another_data_centre_raise_nothing() => Script.Run(One, static script =>
     {
         Fill(script, Topology, "eventual");
