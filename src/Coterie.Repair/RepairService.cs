@@ -17,6 +17,10 @@ namespace Coterie.Repair;
 public sealed class RepairService : BackgroundLoop
 {
     private const int AttemptsMax = 30;
+
+    /// <summary>The comparisons of a handover that run at once. Most find equal trees, and only wait for round trips.</summary>
+    private const int HandoverLanes = 8;
+
     private static readonly TimeSpan Tick = TimeSpan.FromSeconds(1);
 
     /// <summary>How long a background comparison may keep those of other tables waiting.</summary>
@@ -107,8 +111,7 @@ public sealed class RepairService : BackgroundLoop
         _pages.Dispose();
     }
 
-    private bool IsStored(StorageId id) =>
-        _parts.Cluster.Metadata.Current.Stored.Values.Any(keyspace => keyspace.Tables.Values.Any(table => table.StorageId == id));
+    private bool IsStored(StorageId id) => _parts.Cluster.Metadata.Current.StoredTables.Any(table => table.StorageId == id);
 
     private List<RepairTarget> Targets() => RepairTarget.DrivenBy(_parts.Cluster.Self, _parts.Cluster.Metadata.Current, _parts.Cluster.Maps);
 
@@ -320,11 +323,8 @@ public sealed class RepairService : BackgroundLoop
             }
 
             run.PartsTotal = targets.Count + groups.Sum(static one => one.Tables.Count * (one.Group.Nodes.Length - 1));
-            foreach (var target in targets)
-            {
-                await CompareAsync(run, target);
-            }
-
+            var lanes = targets.Index().GroupBy(one => run.IsHandover ? one.Index % HandoverLanes : 0, static one => one.Item);
+            await Tasks.AllAsync([.. lanes.Select(lane => CompareInTurnAsync(run, lane))]);
             foreach (var (group, tables) in groups.Where(static one => one.Tables.Count > 0))
             {
                 await _parts.Groups!.RepairAsync(run, group, tables, Stopping);
@@ -342,6 +342,14 @@ public sealed class RepairService : BackgroundLoop
         finally
         {
             run.IsDone = true;
+        }
+    }
+
+    private async Task CompareInTurnAsync(RepairRun run, IEnumerable<RepairTarget> targets)
+    {
+        foreach (var target in targets)
+        {
+            await CompareAsync(run, target);
         }
     }
 

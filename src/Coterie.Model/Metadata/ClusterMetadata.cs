@@ -91,6 +91,9 @@ public sealed record ClusterMetadata
     /// <summary>The next storage id to assign. It never decreases.</summary>
     public uint NextStorageId { get; init; } = 1;
 
+    /// <summary>All tables whose rows the nodes keep, including the dropped ones.</summary>
+    public IEnumerable<TableSchema> StoredTables => Stored.Values.SelectMany(static keyspace => keyspace.Tables.Values);
+
     /// <summary>The stored tables that are not dropped, including the parts of feeds.</summary>
     public IEnumerable<TableSchema> TablesInUse => Keyspaces.Values.SelectMany(static keyspace => keyspace.TablesInUse);
 

@@ -58,5 +58,5 @@ public sealed class TableIds(ClusterMetadata metadata)
     }
 
     private static IEnumerable<TableSchema> WithFeeds(ClusterMetadata metadata) =>
-        metadata.Stored.Values.SelectMany(static keyspace => keyspace.Tables.Values).Where(static table => table.Feed is not null);
+        metadata.StoredTables.Where(static table => table.Feed is not null);
 }

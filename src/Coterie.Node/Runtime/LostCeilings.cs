@@ -31,7 +31,7 @@ internal static class LostCeilings
         }
 
         var metadata = cluster.Metadata.Current;
-        var tables = metadata.Stored.Values.SelectMany(static keyspace => keyspace.Tables.Values).Select(static table => table.StorageId);
+        var tables = metadata.StoredTables.Select(static table => table.StorageId);
         var query = StampCeilings.Query(tables);
         var highest = query.Tables.ToDictionary();
         if (highest.Count == 0)

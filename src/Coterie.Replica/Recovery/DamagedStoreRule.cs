@@ -73,8 +73,7 @@ public static class DamagedStoreRule
     }
 
     private static string NameOf(ClusterMetadata metadata, StorageId table) =>
-        metadata.Stored.Values.SelectMany(static keyspace => keyspace.Tables.Values)
-            .FirstOrDefault(one => one.StorageId == table) is { } found
+        metadata.StoredTables.FirstOrDefault(one => one.StorageId == table) is { } found
             ? $"{found.Keyspace}.{found.OwnerName}"
             : "a dropped table";
 
