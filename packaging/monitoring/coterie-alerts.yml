@@ -173,7 +173,7 @@ groups:
         labels: { severity: ticket }
         annotations:
           summary: "{{ $value }} tables may lack acknowledged writes"
-          description: "A quorum of their copies was lost at once. Check them, then run: coterie accept-loss"
+          description: "A quorum of their copies was lost at once. Check them, then run: coterie accept-loss --only-warnings"
           runbook: docs/guide/troubleshooting.md#writes-may-be-lost
       - alert: CoterieFloorsAhead
         expr: coterie_floors_ahead > 0

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Coterie.Cluster.Membership;
 using Coterie.Cluster.Metadata.View;
 using Coterie.Cluster.Ring;
@@ -27,6 +28,9 @@ public sealed record ClusterContext
     public bool IsLeaving => Metadata.Current is var current && (current.Ring.Leaving.Contains(Self) || !current.Nodes.ContainsKey(Self));
 
     public DepartureGate Gate { get; init; } = new();
+
+    /// <summary>Returns the members that are known to have started on an empty store, and to lack some of their ranges still.</summary>
+    public Func<ImmutableHashSet<NodeId>> Emptied { get; init; } = static () => [];
 
     public required TimeProvider Time { get; init; }
 

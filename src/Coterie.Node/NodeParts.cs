@@ -42,9 +42,6 @@ public sealed record NodeParts
     /// <summary>Returns the first damage that was found in the store; null while there is none. It is called often.</summary>
     public Func<StorageCorruptException?> Damage { get; init; } = static () => null;
 
-    /// <summary>Keeps a copy of the open store beside it, like one that is set aside, before rows are removed from it.</summary>
-    public Func<Task> CopyStoreAside { get; init; } = static () => Task.CompletedTask;
-
     /// <summary>The store's <see cref="Storage.Rocks.SnapshotMark"/>; null if it has none.</summary>
     public string? SnapshotMark { get; init; }
 

@@ -72,6 +72,7 @@ def test_accepting_the_loss_of_the_only_copy(site, page):
     page.says("`coterie status` names the tables and the nodes.")
     until("status reports the loss", lambda: "some rows of shop.cart fail" in one.type("coterie status"))
     assert not one.tries("coterie cql -e 'SELECT id FROM shop.cart'")
+    assert "nothing to accept" in one.type("coterie accept-loss --only-warnings --yes")
     assert "- the rows of shop.cart that were only on" in one.type(page.step("coterie accept-loss") + " --yes")
 
     until("the table is served", lambda: one.tries("coterie cql -e 'SELECT id FROM shop.cart'"))

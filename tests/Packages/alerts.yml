@@ -34,7 +34,7 @@ tests:
           - exp_labels: { severity: ticket, instance: a }
             exp_annotations:
               summary: "1 tables may lack acknowledged writes"
-              description: "A quorum of their copies was lost at once. Check them, then run: coterie accept-loss"
+              description: "A quorum of their copies was lost at once. Check them, then run: coterie accept-loss --only-warnings"
               runbook: docs/guide/troubleshooting.md#writes-may-be-lost
       - alertname: CoterieFloorsAhead
         eval_time: 2m

@@ -17,24 +17,29 @@ internal static class AcceptLossCommand
     public static Command Create()
     {
         var yes = new Option<bool>("--yes") { Description = "Do not ask before giving up the rows and writes that it lists" };
+        var warnings = new Option<bool>("--only-warnings") { Description = "Dismiss the warnings about writes, and give up no lost rows" };
         var contact = new AdminContact();
-        var command = new Command("accept-loss", "Go on without the rows or writes that status reports as lost") { yes };
+        var command = new Command("accept-loss", "Go on without the rows or writes that status reports as lost") { yes, warnings };
         contact.AddTo(command);
         command.SetAction((result, cancellationToken) => contact.RunAsync(
-            result, (client, admin) => RunAsync(client, admin, result.GetValue(yes), cancellationToken), cancellationToken, MaxWait));
+            result,
+            (client, admin) => RunAsync(client, admin, result.GetValue(yes), result.GetValue(warnings), cancellationToken),
+            cancellationToken,
+            MaxWait));
         return command;
     }
 
-    private static async Task<int> RunAsync(AdminClient client, IPEndPoint contact, bool isConfirmed, CancellationToken cancellationToken)
+    private static async Task<int> RunAsync(
+        AdminClient client, IPEndPoint contact, bool isConfirmed, bool onlyWarnings, CancellationToken cancellationToken)
     {
         var status = await client.GetAsync(contact, "/api/status", AdminJson.Default.StatusReport, cancellationToken);
-        if (status.Losses is not [_, ..] losses)
+        if (status.Losses?.Where(IsMeant).ToList() is not [_, ..] losses)
         {
-            Console.WriteLine("There is nothing to accept: no loss is recorded");
+            Console.WriteLine("There is nothing to accept: no such loss is recorded. That needs most nodes, and can take a minute");
             return ExitCodes.Success;
         }
 
-        Console.WriteLine("These will be given up. A disk that turns up afterwards counts as an old one:");
+        Console.WriteLine("These will be given up:");
         foreach (var loss in losses)
         {
             var nodes = loss.Nodes.Select(id => status.Nodes.FirstOrDefault(node => node.Id == id)?.Label ?? "a former member");
@@ -52,7 +57,7 @@ internal static class AcceptLossCommand
         {
             var json = LossesJson.Default.LossList;
             var remaining = await client.PostAsync(contact, AcceptLossesJob.Path, new LossList(losses), json, json, cancellationToken);
-            if (remaining.Losses.Count > 0)
+            if (remaining.Losses.Any(IsMeant))
             {
                 return await Removal.RefuseAsync("further losses were found meanwhile. Repeat the command to see them", ExitCodes.Failure);
             }
@@ -64,5 +69,7 @@ internal static class AcceptLossCommand
         {
             return await Removal.RefuseAsync(refusal.Reason, ExitCodes.Failure);
         }
+
+        bool IsMeant(LossReport loss) => !onlyWarnings || !loss.HasNoCopy;
     }
 }

@@ -58,7 +58,7 @@ public sealed record RequestRouter : IReadCoordinator, IWriteCoordinator, ICondi
     {
         foreach (var loss in _cluster.Metadata.Current.Losses)
         {
-            if (loss.Kind == LossKind.AllCopies && loss.Tables.Contains(request.Table.StorageId.Value) && NeedsRangeOf(loss, request))
+            if (loss.Kind == LossKind.AllCopies && loss.Tables.Contains(request.Table.StorageId.Value) && NeedsRangeOf(loss.Nodes, request))
             {
                 return true;
             }
@@ -67,9 +67,15 @@ public sealed record RequestRouter : IReadCoordinator, IWriteCoordinator, ICondi
         return false;
     }
 
-    private bool NeedsRangeOf<TRequest>(RangeLoss loss, TRequest request)
+    /// <summary>Explains a failure before the loss is recorded, which needs a majority of the voters.</summary>
+    private bool NeedsEmptiedRange<TRequest>(TRequest request)
+        where TRequest : struct, IRequest<TRequest> => _cluster.Emptied() is { IsEmpty: false } emptied && NeedsRangeOf(emptied, request);
+
+    /// <summary>Whether the request needs a range that has no replicas besides these nodes.</summary>
+    private bool NeedsRangeOf<TRequest>(IReadOnlySet<NodeId> nodes, TRequest request)
         where TRequest : struct, IRequest<TRequest> =>
-        _cluster.Maps.For(request.Table.Keyspace)?.Groups.Any(group => loss.Nodes.IsSupersetOf(group.Present) && request.Needs(group)) == true;
+        _cluster.Maps.For(request.Table.Keyspace)?.Groups.Any(group => group.Present is [_, ..] replicas
+            && nodes.IsSupersetOf(replicas) && request.Needs(group)) == true;
 
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private async ValueTask<TOutcome> SendAsync<TRequest, TOutcome>(TRequest request, Func<TRequest, ValueTask<TOutcome>> send)
@@ -96,7 +102,7 @@ public sealed record RequestRouter : IReadCoordinator, IWriteCoordinator, ICondi
 
             if (!mayRetry || await _cluster.FindTruncatedAsync(request.Table, outcome.Outcome.Result) is not { } table)
             {
-                var isLost = !outcome.Outcome.IsSuccess && NeedsLostRange(request);
+                var isLost = !outcome.Outcome.IsSuccess && (NeedsLostRange(request) || NeedsEmptiedRange(request));
                 return isLost ? outcome with { Outcome = outcome.Outcome with { IsRangeLost = true } } : outcome;
             }
 

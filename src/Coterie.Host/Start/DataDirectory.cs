@@ -249,14 +249,6 @@ internal sealed class DataDirectory : IDisposable
     /// <exception cref="IOException">The store cannot be moved.</exception>
     public string SetOldStoreAside(DateTimeOffset now) => SetStoreAside(OldInfix, now);
 
-    /// <summary>Moves a copy of the store to where an old store is set aside.</summary>
-    /// <exception cref="IOException">The copy cannot be moved.</exception>
-    public void KeepAsOldStore(string copy, DateTimeOffset now)
-    {
-        Directory.Move(copy, AsidePath(OldInfix, now));
-        DurableFile.Sync(_path);
-    }
-
     public void Dispose()
     {
         File.Delete(PidPath);
@@ -265,12 +257,9 @@ internal sealed class DataDirectory : IDisposable
 
     private bool HasSetAside(string infix) => Directory.EnumerateDirectories(_path, StoreName + infix + "*").Any();
 
-    private string AsidePath(string infix, DateTimeOffset now) =>
-        StorePath + infix + now.UtcDateTime.ToString(AsideTime, CultureInfo.InvariantCulture);
-
     private string SetStoreAside(string infix, DateTimeOffset now)
     {
-        var aside = AsidePath(infix, now);
+        var aside = StorePath + infix + now.UtcDateTime.ToString(AsideTime, CultureInfo.InvariantCulture);
         Directory.Move(StorePath, aside);
         Directory.CreateDirectory(StorePath);
         DurableFile.Sync(_path);

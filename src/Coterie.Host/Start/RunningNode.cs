@@ -143,7 +143,6 @@ internal sealed partial class RunningNode : IAsyncDisposable
             Logging = logging,
             MayHaveLostWrites = mayHaveLostWrites,
             Damage = () => files?.Damaged is { IsCompletedSuccessfully: true, Result: var damage } ? damage : null,
-            CopyStoreAside = () => files is null ? Task.CompletedTask : CopyAsideAsync(files),
             RaiseFormat = files is null ? null : (level, from) => files.RaiseFormatAfterSnapshotAsync(level, from).AsTask(),
             SnapshotMark = SnapshotMark.In(directory.StorePath),
             RemoveSnapshotMark = () => SnapshotMark.Remove(directory.StorePath),
@@ -411,12 +410,6 @@ internal sealed partial class RunningNode : IAsyncDisposable
         {
             LogStopNotNoted(e.Message);
         }
-    }
-
-    private async Task CopyAsideAsync(RocksEngine files)
-    {
-        using var copy = await files.TemporarySnapshotAsync();
-        _directory.KeepAsOldStore(copy.Path, _time.GetUtcNow());
     }
 
     [LoggerMessage(

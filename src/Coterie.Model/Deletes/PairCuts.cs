@@ -48,6 +48,9 @@ public sealed class PairCuts : IEquatable<PairCuts>
 
     public static int PairsOf(int members) => members == 1 ? 1 : members * (members - 1) / 2;
 
+    /// <summary>Whether no replica has lost writes between these cuts and the others.</summary>
+    public bool HasIncarnationsOf(PairCuts other) => Incarnations().AsSpan().SequenceEqual(other.Incarnations().AsSpan());
+
     public ImmutableArray<long> Incarnations() => _incarnations;
 
     public ImmutableArray<long> ToArray() => _cuts;

@@ -15,5 +15,8 @@ public enum CopyDoubts : byte
     /// <summary>Some rows cannot be read, and are left out of the exchange.</summary>
     Damaged = 4,
 
-    All = NoSurvivor | Emptied | Damaged,
+    /// <summary>The node's lost store may still be put back, so the exchange must not let any deletion be swept.</summary>
+    StandIn = 8,
+
+    All = NoSurvivor | Emptied | Damaged | StandIn,
 }

@@ -71,6 +71,7 @@ internal sealed class ClusterRuntime : IAsyncDisposable
 
             // The node may have proposed its removal before it stopped, and others may still decide that.
             Gate = new DepartureGate { IsClosed = Metadata.Current.Ring.Departing.Contains(self) },
+            Emptied = () => node.Store.StandIn.IsActive ? _witness!.StandIns.Add(self) : _witness!.StandIns,
             Time = node.Time,
             Ids = node.Parts.Ids,
         };

@@ -61,8 +61,7 @@ internal static partial class NodeLog
     public static partial void OldStoreAccepted(this ILogger log);
 
     [LoggerMessage(130, LogLevel.Warning,
-        "The store was put back, and has the only copy of some rows. It serves those again, and recovers all others from their replicas. "
-        + "A copy of it is kept beside it.")]
+        "The lost store was put back. This node keeps its rows, and gets the later writes from the other replicas.")]
     public static partial void StorePutBack(this ILogger log);
 
     [LoggerMessage(131, LogLevel.Error,

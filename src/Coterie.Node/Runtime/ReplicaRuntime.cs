@@ -93,7 +93,8 @@ internal sealed class ReplicaRuntime : IAsyncDisposable
         Groups = RegisterGroups(groupTables, out _raftMembership);
         Reports = new StoreSurveyHandler(cluster.Metadata, Groups, deletes.LastLoss);
         cluster.Messenger.Register(Reports, Verb.StoreSurvey);
-        _losses = new LossReporter(cluster.Context, cluster.Metadata, Ranges, deletes, Groups, () => node.Store.Previous);
+        _losses = new LossReporter(cluster.Context, cluster.Metadata, Ranges, deletes, Groups, cluster.StoreWatch);
+        deletes.Exchanges.IsStandIn = () => node.Store.StandIn.IsActive;
         _ranges = new RangeCleaner(
             cluster.Metadata, deletes, paxos.Evict, node.Engine, node.Writer, node.Time, new PendingHandover(cluster.Context, node.Engine),
             node.CreateLogger<RangeCleaner>());

@@ -1,4 +1,5 @@
 using Coterie.Cluster.Metadata;
+using Coterie.Model.Metadata.Losses;
 using Coterie.Replica.Deletes;
 using Coterie.Replica.Local;
 using Coterie.Replica.Paxos;
@@ -72,10 +73,8 @@ internal sealed class StoreLossRecovery(NodeContext node)
         var paxos = new PaxosAmnesia(node.Engine, node.Writer, deletes.LastLoss);
         if (isPutBack)
         {
-            await node.Parts.CopyStoreAside();
-            var mended = node.Store.LossesMended(cluster.Metadata.Current, cluster.Self);
             var raft = new GroupTables(cluster.Metadata, cluster.Maps);
-            await new ReturnedStore(cluster.Self, mended, deletes, raft, node.Engine, node.Writer).PrepareAsync(Now);
+            await ReturnedStore.PrepareAsync(node.Store, deletes, raft, node.Engine, node.Writer, Now);
         }
         else
         {
@@ -118,6 +117,10 @@ internal sealed class StoreLossRecovery(NodeContext node)
         node.Log.StoreLost(lost.Member);
         await MetadataService.ForgetAsync(Votes);
         await Horizons.RecordStoreLossAsync(node.Engine, node.Writer, Now, lost.Level);
+        if (lost.Level >= RangeLoss.Since)
+        {
+            await node.Store.StandIn.BeginAsync();
+        }
 
         // The log begins before the cluster's rollbacks. Without their record, the store would seem to miss them while it catches up.
         if (lost.Timeline is { } adopted && adopted != default)

@@ -72,7 +72,11 @@ internal sealed class ExchangeSession(
 
         // A handover must still count for a replica that is recovering, since it takes the place of the pair's background exchange.
         var counts = !agreed.IsTooSoon && (!IsHandover || agreed.IsIncomplete);
-        await EndAsync(begun, counts);
+        if (counts || IsHandover)
+        {
+            await EndAsync(begun, counts);
+        }
+
         return new ExchangeEnd(counts, agreed.IsIncomplete) { Peer = theirs };
     }
 
@@ -131,7 +135,7 @@ internal sealed class ExchangeSession(
         var mine = await BeginAtAsync(driver, peer, begun, null);
         var theirs = await BeginAtAsync(peer, driver, begun, mine);
         var agreed = await BeginAtAsync(driver, peer, begun, theirs);
-        if (agreed.Horizon != theirs.Horizon || !SameIncarnations(agreed.Cuts, theirs.Cuts))
+        if (agreed.Horizon != theirs.Horizon || !agreed.Cuts.HasIncarnationsOf(theirs.Cuts))
         {
             throw new ExchangeFailedException("The two replicas learned something else meanwhile.");
         }
@@ -171,8 +175,6 @@ internal sealed class ExchangeSession(
             }
         }
     }
-
-    private static bool SameIncarnations(PairCuts left, PairCuts right) => left.Incarnations().AsSpan().SequenceEqual(right.Incarnations().AsSpan());
 }
 
 /// <summary>The outcome of a completed repair exchange.</summary>

@@ -31,6 +31,9 @@ public sealed class ExchangeLedger
     /// that count as recovering lost writes. Ranges new to this node are exempt, since it acknowledged no writes in them.</summary>
     public bool WriteTimeoutElapsed => UntilWritesHaveEnded <= TimeSpan.Zero;
 
+    /// <summary>Whether this node's store is a <see cref="Stores.StandIn"/>. Its exchanges then raise no cut.</summary>
+    public Func<bool> IsStandIn { get; set; } = static () => false;
+
     /// <summary>The time until <see cref="WriteTimeoutElapsed"/>; negative afterwards.</summary>
     public TimeSpan UntilWritesHaveEnded => _writesWaitedFor - _time.GetElapsedTime(_started);
 
@@ -80,7 +83,7 @@ public sealed class ExchangeLedger
             isHeld |= peerDoubts.HasFlag(CopyDoubts.Damaged) && NeedsOthersFirst(group, state, peer);
             var counts = WriteTimeoutElapsed || group.Joining.Contains(_self);
             entry.Begun[(peer, isDriver)] = new BegunExchange(begun, state.Deletes.Cuts, counts, isHeld, peerDoubts);
-            if (entry.Begun.TryGetValue((peer, !isDriver), out var other) && !other.IsOf(state.Deletes.Cuts))
+            if (entry.Begun.TryGetValue((peer, !isDriver), out var other) && !other.Cuts.HasIncarnationsOf(state.Deletes.Cuts))
             {
                 entry.Begun.Remove((peer, !isDriver));
             }
@@ -124,7 +127,7 @@ public sealed class ExchangeLedger
 
             var state = entry.State;
             var incarnations = exchange.Cuts.Incarnations();
-            if (MustNotEnd(state, exchange) || !exchange.IsOf(state.Deletes.Cuts))
+            if (MustNotEnd(state, exchange) || !exchange.Cuts.HasIncarnationsOf(state.Deletes.Cuts))
             {
                 return false;
             }
@@ -132,8 +135,7 @@ public sealed class ExchangeLedger
             var rules = isEarly ? deletes.Rules.Early : deletes.Rules;
             entry.ComparedBefore[peer] = rules.FloorOf(begun);
 
-            // Two copies without a survivor raise no cut, so that a store that is put back finds the deletions that it has missed.
-            if (!state.HasNoSurvivor || (peer != _self && !exchange.PeerDoubts.HasFlag(CopyDoubts.NoSurvivor)))
+            if (!IsStandIn() && !exchange.PeerDoubts.HasFlag(CopyDoubts.StandIn))
             {
                 var raised = state.Deletes.Exchanged(state.IndexOf(_self), state.IndexOf(peer), rules.CutOf(begun), incarnations);
                 state = state with { Deletes = raised };

@@ -40,6 +40,9 @@ public sealed record GroupState(ImmutableArray<NodeId> Nodes, GroupDeletes Delet
     /// </summary>
     public ImmutableArray<NodeId> Lacking { get; init; } = [];
 
+    /// <summary>Whether one of <see cref="Lacking"/> is damaged. No metadata entry marks that, so an acceptance may be older.</summary>
+    public bool HasMetDamage { get; init; }
+
     /// <summary>The epoch of the last <see cref="FloorReset"/> that this state reflects; zero if none.</summary>
     /// <remarks>
     /// Invariant: it never decreases, so each reset is applied once. No state from before the latest known reset is published.
@@ -148,6 +151,7 @@ public sealed record GroupState(ImmutableArray<NodeId> Nodes, GroupDeletes Delet
         {
             destination.WriteBoolean(HasNoSurvivor);
             WriteNodes(Lacking, destination);
+            destination.WriteBoolean(HasMetDamage);
         }
     }
 
@@ -170,6 +174,7 @@ public sealed record GroupState(ImmutableArray<NodeId> Nodes, GroupDeletes Delet
         var resetAt = format >= FormatWithReset ? new Epoch(reader.ReadInt64()) : Epoch.Zero;
         var hasNoSurvivor = format >= FormatWithLack && reader.ReadBoolean("has no survivor");
         var lacking = format >= FormatWithLack ? ReadNodes(ref reader) : [];
+        var hasMetDamage = format >= FormatWithLack && reader.ReadBoolean("has met damage");
         reader.ExpectEnd("the state of deletes");
         var deletes = new GroupDeletes(cuts, horizon, new CreationTime(swept), incomplete == 1);
         return new GroupState(nodes, deletes, new CreationTime(floor), exchanged)
@@ -177,20 +182,21 @@ public sealed record GroupState(ImmutableArray<NodeId> Nodes, GroupDeletes Delet
             ResetAt = resetAt,
             HasNoSurvivor = hasNoSurvivor,
             Lacking = lacking,
+            HasMetDamage = hasMetDamage,
         };
     }
 
     /// <summary>
-    /// Notes what a peer had to give. Only the first exchange can find it lacking, since this copy has its earlier rows after that. A peer
-    /// that lacked everything and now lacks nothing has got its store back.
+    /// Notes what a peer had to give. Only the first exchange can find it lacking, since this copy has its earlier rows after that.
     /// </summary>
     private GroupState WithRowsOf(NodeId peer, CopyDoubts doubts)
     {
-        var lacks = !Exchanged.Contains(peer) && (doubts & (CopyDoubts.Emptied | CopyDoubts.Damaged)) != 0;
+        var lack = Exchanged.Contains(peer) ? CopyDoubts.None : doubts & (CopyDoubts.Emptied | CopyDoubts.Damaged);
         return this with
         {
             HasNoSurvivor = HasNoSurvivor && doubts.HasFlag(CopyDoubts.NoSurvivor),
-            Lacking = lacks ? [.. Lacking.Union([peer])] : HasNoSurvivor && doubts == CopyDoubts.None ? Lacking.Remove(peer) : Lacking,
+            Lacking = lack == CopyDoubts.None ? Lacking : [.. Lacking.Union([peer])],
+            HasMetDamage = HasMetDamage || lack.HasFlag(CopyDoubts.Damaged),
         };
     }
 

@@ -145,22 +145,30 @@ public sealed class Horizons
         }
     }
 
-    /// <summary>Records that these groups have no rows here, nor has any table that is not known yet. Call it after a recorded loss.</summary>
+    /// <summary>
+    /// Records that the writes of this store's stand-in are lost, as are the tables that only it had. Call it after a recorded loss.
+    /// </summary>
+    /// <param name="wasKnown">Whether this store had the table.</param>
     /// <exception cref="IOException">The record could not be made durable.</exception>
-    internal async Task RecordEmptiedAsync(List<GroupEntry> entries)
+    internal async Task RecordLostStandInAsync(Func<StorageId, bool> wasKnown)
     {
         List<Task> durable;
         using (Index.Gate.Enter())
         {
-            // The other groups need a stored state first, or they would count as emptied too.
+            // Every known group needs a stored state first, or it would count as emptied too.
             durable = [.. Index.Entries().Where(static entry => entry is { IsMember: true, IsOpen: true }).ToList().Select(Publish)];
             durable.Add(_losses.RecordEmptied());
         }
 
         await Tasks.AllAsync(durable);
 
-        Task Publish(GroupEntry entry) =>
-            Index.Publish(entry, entries.Contains(entry) ? entry.State.Emptied(entry.Group, _self, LastLoss) : entry.State);
+        // A stand-in takes no write for a lost range. One of which it is the only replica is lost from the start, and complete here.
+        Task Publish(GroupEntry entry) => Index.Publish(
+            entry,
+            !wasKnown(entry.Table) && !_metadata.Current.HasLoss(LossKind.AllCopies, entry.Table, entry.Group.Present)
+                ? entry.State.Emptied(entry.Group, _self, LastLoss)
+                : entry.State.Deletes.IsIncomplete ? entry.State with { Lacking = [.. entry.State.Lacking.Union([_self])] }
+                : entry.State);
     }
 
     /// <summary>Changes a group's state, unless a change of the metadata has replaced its entry.</summary>

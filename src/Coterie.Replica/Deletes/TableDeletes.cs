@@ -54,11 +54,7 @@ internal sealed class GroupEntry(NodeId self, StorageId table, ReplicaGroup grou
 }
 
 /// <summary>A running exchange. <c>Counts</c>: it can recover lost writes. <c>IsHeld</c>: it must not be recorded as finished.</summary>
-internal sealed record BegunExchange(CreationTime At, PairCuts Cuts, bool Counts, bool IsHeld, CopyDoubts PeerDoubts)
-{
-    /// <summary>Whether the replicas have the same incarnations in these cuts as when the exchange began.</summary>
-    public bool IsOf(PairCuts now) => now.Incarnations().AsSpan().SequenceEqual(Cuts.Incarnations().AsSpan());
-}
+internal sealed record BegunExchange(CreationTime At, PairCuts Cuts, bool Counts, bool IsHeld, CopyDoubts PeerDoubts);
 
 /// <summary>One table's replica groups, indexed by token for the request path. Immutable except for the entries' states.</summary>
 internal sealed class TableDeletes

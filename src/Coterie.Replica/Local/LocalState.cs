@@ -67,16 +67,21 @@ public sealed class LocalState(IStorageEngine engine, IStorageWriter writer)
 
     internal Task SetStoreHistoryAsync(byte[] history) => _area.PutAsync("store-history", history);
 
-    /// <summary>The encoded position of the member's previous store; null if no witness has remembered one.</summary>
-    internal byte[]? PreviousStore() => _area.Get("previous-store");
+    /// <summary>Whether the store is a <see cref="Stores.StandIn"/>.</summary>
+    internal bool IsStandIn() => _area.Get("stand-in") is not null;
 
-    internal Task SetPreviousStoreAsync(byte[] position) => _area.PutAsync("previous-store", position);
+    internal Task SetStandInAsync(bool isStandIn) => SetFlagAsync("stand-in", isStandIn);
+
+    /// <summary>The first storage id that the store did not know when it was found to be old; 0 if that is not recorded.</summary>
+    /// <exception cref="MalformedDataException">The stored number is corrupt.</exception>
+    internal long KnownTables() => Number("known-tables", "number of known tables") ?? 0;
+
+    internal Task SetKnownTablesAsync(long firstUnknown) => _area.PutAsync("known-tables", Encode(firstUnknown));
 
     /// <summary>Whether the store was lost and put back, and is to be taken into service at the next start.</summary>
     internal bool IsPutBack() => _area.Get("put-back") is not null;
 
-    internal Task SetPutBackAsync(bool isPutBack) =>
-        isPutBack ? _area.PutAsync("put-back", new byte[] { 1 }) : _area.DeleteAsync("put-back");
+    internal Task SetPutBackAsync(bool isPutBack) => SetFlagAsync("put-back", isPutBack);
 
     /// <summary>Whether the store took writes while a witness had not been asked about it.</summary>
     internal bool HasUncheckedWrites() => _area.Get("unchecked-writes") is not null;
@@ -174,4 +179,6 @@ public sealed class LocalState(IStorageEngine engine, IStorageWriter writer)
             : value.Length == 8 ? BinaryPrimitives.ReadInt64BigEndian(value)
             : throw new MalformedDataException($"{what} of {value.Length} bytes");
     }
+
+    private Task SetFlagAsync(string key, bool isSet) => isSet ? _area.PutAsync(key, new byte[] { 1 }) : _area.DeleteAsync(key);
 }

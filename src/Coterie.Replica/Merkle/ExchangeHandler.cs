@@ -99,7 +99,8 @@ public sealed class ExchangeHandler(
             || (isDamaged && !mayTell && group.Receiving.Contains(exchange.Peer));
         return new ExchangeReply(isSwept, state.Deletes.IsIncomplete, isTooSoon, state.Deletes.Cuts, state.Deletes.Horizon)
         {
-            Doubts = state.DoubtsOf(horizons.Self) | (isDamaged && mayTell ? CopyDoubts.Damaged : CopyDoubts.None),
+            Doubts = state.DoubtsOf(horizons.Self) | (isDamaged && mayTell ? CopyDoubts.Damaged : CopyDoubts.None)
+                | (horizons.Exchanges.IsStandIn() ? CopyDoubts.StandIn : CopyDoubts.None),
         }.ToBytes();
     }
 

@@ -9,6 +9,7 @@ using Coterie.Model.Threading;
 using Coterie.Replica.Completeness;
 using Coterie.Replica.Deletes;
 using Coterie.Replica.RaftGroups;
+using Coterie.Replica.Stores;
 using Coterie.Replica.Tables;
 
 namespace Coterie.Replica.Recovery;
@@ -17,9 +18,8 @@ namespace Coterie.Replica.Recovery;
 /// Keeps the cluster's records of lost copies in step with what this node has found, and resumes the ranges whose loss is accepted. Each
 /// round starts from the present states, so it needs no memory. See docs/decisions/0056-lost-ranges.md.
 /// </summary>
-/// <param name="lostStore">Returns the position of the store that this node has lost.</param>
 public sealed class LossReporter(
-    ClusterContext cluster, MetadataService log, RangeStates ranges, Horizons horizons, GroupMembers members, Func<LostStore> lostStore)
+    ClusterContext cluster, MetadataService log, RangeStates ranges, Horizons horizons, GroupMembers members, OldStoreWatch store)
     : BackgroundLoop
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(250);
@@ -60,9 +60,15 @@ public sealed class LossReporter(
         }
 
         var (held, entries) = (ranges.Held(), horizons.Index.Members());
-        var round = new LossRound(metadata, cluster.Self, lostStore());
+        var round = new LossRound(metadata, cluster.Self);
         try
         {
+            // This comes first, because the lost store must not return once its ranges have gone on without it.
+            if (isRecorded && horizons.Exchanges.IsStandIn() && round.EndsStandIn(held) && !await store.TryEndStandInAsync(Stopping))
+            {
+                return false;
+            }
+
             var changed = new List<Task>();
             foreach (var entry in entries)
             {
@@ -85,13 +91,14 @@ public sealed class LossReporter(
         }
 
         return isRecorded && held.TrueForAll(static range => range.State == RangeState.Complete)
-            && entries.TrueForAll(static entry => entry.State.Lacking.IsEmpty) && round.Added.Count == 0;
+            && entries.TrueForAll(static entry => entry.State.Lacking.IsEmpty) && round.Added.Count == 0
+            && !metadata.Losses.Any(loss => loss.Kind == LossKind.AllCopies && loss.Nodes.Contains(cluster.Self));
     }
 
     private async Task ReportAsync(ClusterMetadata metadata, LossRound round, List<HeldRange> held)
     {
-        var givenUp = new List<GroupSource>();
-        foreach (var member in members.Status().Where(static member => member.Loss != GroupLoss.None))
+        var (givenUp, statuses) = (new List<GroupSource>(), members.Status());
+        foreach (var member in statuses.Where(static member => member.Loss != GroupLoss.None))
         {
             var own = held.FindAll(range => range.IsLeaderBased && range.Group.Id == member.Group.Id);
             if (member.Loss == GroupLoss.Rows)
@@ -107,7 +114,8 @@ public sealed class LossReporter(
             }
         }
 
-        var losses = new ChangeLosses(Joined(round.Added), [.. round.Ended(held)]);
+        var unled = statuses.Where(static member => member.Leader is null).Select(static member => member.Group.Id).ToHashSet();
+        var losses = new ChangeLosses(Joined(round.Added), [.. round.Ended(held, unled)]);
         MetadataChange? change = givenUp.Count > 0 ? new RestartGroups(metadata.Epoch, [.. givenUp], [])
             : losses is { Added.IsEmpty: true, Ended.IsEmpty: true } ? null
             : losses;

@@ -11,8 +11,7 @@ using Coterie.Replica.Tables;
 namespace Coterie.Replica.Recovery;
 
 /// <summary>The decisions of one round of the <see cref="LossReporter"/>. It does no I/O.</summary>
-/// <param name="lostStore">The position of the store that this node has lost.</param>
-internal sealed class LossRound(ClusterMetadata metadata, NodeId self, LostStore lostStore)
+internal sealed class LossRound(ClusterMetadata metadata, NodeId self)
 {
     private readonly Lazy<HashSet<StorageId>> _inUse = new(() => [.. metadata.TablesInUse.Select(static table => table.StorageId)]);
 
@@ -40,24 +39,33 @@ internal sealed class LossRound(ClusterMetadata metadata, NodeId self, LostStore
 
         ImmutableSortedSet<NodeId> lacking = [.. state.Lacking.Intersect(group.Present)];
         var isRecorded = trustsRecords
-            && (metadata.HasLoss(LossKind.Quorum, table, lacking) || metadata.HasLoss(LossKind.Accepted, table, lacking));
+            && (metadata.HasLoss(LossKind.Quorum, table, lacking)
+                || (!state.HasMetDamage && metadata.HasLoss(LossKind.Accepted, table, lacking)));
         if (isRecorded || !IsQuorum(table, group, lacking))
         {
-            return static now => now.Deletes.IsIncomplete ? now : now with { Lacking = [] };
+            return static now => now.Deletes.IsIncomplete ? now : now with { Lacking = [], HasMetDamage = false };
         }
 
         Added.Add(new RangeLoss(LossKind.Quorum, lacking, [table.Value]));
         return null;
     }
 
+    /// <summary>Whether this node's lost store is no longer awaited: all ranges are back, or the loss of one is accepted.</summary>
+    public bool EndsStandIn(List<HeldRange> held) =>
+        held.TrueForAll(static range => range.State is RangeState.Complete or RangeState.Filling)
+        || held.Exists(range => range.State == RangeState.Lost && _inUse.Value.Contains(range.Table)
+            && metadata.HasLoss(LossKind.Accepted, range.Table, range.Group.Present));
+
     /// <summary>Notes a Raft group that has lost its rows. All its tables fail, also new ones, since they share its log.</summary>
     public void FollowLostGroup(ReplicaGroup group, IEnumerable<StorageId> tables) => AddLost(
         group, tables.Where(table => _inUse.Value.Contains(table) && !metadata.HasLoss(LossKind.Accepted, table, group.Present)));
 
     /// <summary>The parts of the records of lost ranges in which all of this node's copies are complete again.</summary>
-    public IEnumerable<RangeLoss> Ended(List<HeldRange> held)
+    /// <param name="unled">The Raft groups without a leader. Stores that are put back need the records in order to vote.</param>
+    public IEnumerable<RangeLoss> Ended(List<HeldRange> held, HashSet<GroupId> unled)
     {
-        var incomplete = held.Where(static range => range.State != RangeState.Complete).ToLookup(static range => range.Table.Value);
+        var incomplete = held.Where(range => range.State != RangeState.Complete || (range.IsLeaderBased && unled.Contains(range.Group.Id)))
+            .ToLookup(static range => range.Table.Value);
         return
             from loss in metadata.Losses
             where loss.Kind == LossKind.AllCopies && (loss.Reporter == self || loss.Nodes.Contains(self))
@@ -72,7 +80,7 @@ internal sealed class LossRound(ClusterMetadata metadata, NodeId self, LostStore
         Added.AddRange(
             from table in tables
             where !own.Any(loss => loss.Covers(table, @group.Present))
-            select new RangeLoss(LossKind.AllCopies, [.. @group.Present], [table.Value]) { Reporter = self, Store = lostStore });
+            select new RangeLoss(LossKind.AllCopies, [.. @group.Present], [table.Value]) { Reporter = self });
     }
 
     /// <summary>Whether these replicas could acknowledge a write at QUORUM without the others, or one at LOCAL_QUORUM.</summary>

@@ -1,80 +1,44 @@
-using Coterie.Cluster.Ring;
-using Coterie.Model.Keys;
-using Coterie.Model.Metadata.Losses;
 using Coterie.Replica.Deletes;
 using Coterie.Replica.RaftGroups;
 using Coterie.Replica.RaftGroups.Store;
-using Coterie.Replica.Ranges;
+using Coterie.Replica.Stores;
 using Coterie.Storage;
 using Coterie.Storage.Writer;
 
 namespace Coterie.Replica.Recovery;
 
 /// <summary>
-/// Takes a store that was put back into service, before the replica starts. It keeps the ranges of which all copies were lost, since those
-/// have not changed meanwhile. It is an old store for all others, so they are emptied and refilled.
+/// Takes a store that was put back into service, before the replica starts. It keeps all its rows, and recovers the writes of its
+/// <see cref="StandIn"/> from the other replicas.
 /// </summary>
-/// <param name="mended">The records of the lost ranges whose rows the store has.</param>
-public sealed class ReturnedStore(
-    NodeId self, List<RangeLoss> mended, Horizons horizons, GroupTables raft, IStorageEngine engine, IStorageWriter writer)
+public static class ReturnedStore
 {
-    /// <summary>Records a loss of writes, and empties the other ranges. If it is interrupted, it can run again.</summary>
+    /// <summary>Records the loss of the stand-in's writes. If it is interrupted, it can run again.</summary>
     /// <exception cref="IOException">A change could not be made durable.</exception>
-    public async Task PrepareAsync(long incarnation)
+    public static async Task PrepareAsync(
+        OwnStore store, Horizons horizons, GroupTables raft, IStorageEngine engine, IStorageWriter writer, long incarnation)
     {
-        var groups = raft.Groups().Where(group => group.Roster.Has(self)).DistinctBy(static group => group.Id).ToList();
-        var kept = groups.FindAll(group => raft.TablesOf(group.Id).Exists(table => IsMended(table, group)));
-
-        // The store that took this one's place has never voted in a lost group, so a member that counted there has forgotten nothing.
-        var active = kept.FindAll(group => !new GroupStore(group.Id).Load(engine, group.Roster.Founders, horizons.LastLoss).IsPassive);
+        // A stand-in does not vote in a group that is recorded as lost, so a member that counted there has forgotten nothing.
+        var active = raft.Groups().Where(group => group.Roster.Has(horizons.Self) && raft.IsRecordedAsLost(group, horizons.Self))
+            .Select(static group => (Store: new GroupStore(group.Id), group.Roster.Founders))
+            .Where(group => !group.Store.Load(engine, group.Founders, horizons.LastLoss).IsPassive)
+            .Select(static group => group.Store)
+            .ToList();
         await horizons.RecordDataLossAsync(incarnation);
-
-        var emptied = horizons.Index.Members().FindAll(entry => entry.IsOpen && !IsMended(entry.Table, entry.Group));
-        await horizons.RecordEmptiedAsync(emptied);
-        foreach (var entry in emptied)
-        {
-            await EmptyAsync(entry);
-        }
-
-        foreach (var group in groups.Except(kept))
-        {
-            await EmptyAsync(group);
-        }
-
-        await WriteAsync(batch => active.ForEach(group => new GroupStore(group.Id).KeepActive(batch, horizons.LastLoss)));
-    }
-
-    private bool IsMended(StorageId table, ReplicaGroup group) => mended.Exists(loss => loss.Covers(table, group.Present));
-
-    private Task EmptyAsync(GroupEntry entry) => WriteAsync(batch =>
-    {
-        foreach (var span in entry.Group.Ranges)
-        {
-            RangeRemoval.Add(batch, KeyRange.OfTokens(entry.Table, span.Start, span.End));
-        }
-    });
-
-    private Task EmptyAsync(ReplicaGroup group) => WriteAsync(batch =>
-    {
-        new GroupStore(group.Id).Forget(batch);
-        raft.RangesOf(group.Id).ForEach(range => batch.DeleteRange(StorageArea.Data, range.Lower, range.Upper));
-    });
-
-    private async Task WriteAsync(Action<StorageBatch> append)
-    {
-        var write = new Change(append);
+        await horizons.RecordLostStandInAsync(store.Knew);
+        var write = new KeepActive(active, horizons.LastLoss);
         if (!writer.TryEnqueue(write) || await write.Done != WriteResult.Durable)
         {
             throw new IOException("The store that was put back could not be prepared.");
         }
     }
 
-    private sealed class Change(Action<StorageBatch> append) : AwaitedWrite
+    private sealed class KeepActive(List<GroupStore> groups, long lastLoss) : AwaitedWrite
     {
-        public override int Bytes => 1024;
+        public override int Bytes => 32 * groups.Count;
 
         public override bool MayUseReserve => true;
 
-        public override void AppendTo(StorageBatch batch) => append(batch);
+        public override void AppendTo(StorageBatch batch) => groups.ForEach(group => group.KeepActive(batch, lastLoss));
     }
 }

@@ -1,11 +1,10 @@
 using Coterie.Cluster.Transport;
-using Coterie.Model.Wire;
 
 namespace Coterie.Replica.Stores;
 
 /// <summary>
 /// Keeps a node with an old store out of service until <see cref="SetAsideRule"/> allows the store to be set
-/// aside, or to return with the rows of lost ranges, and then stops the node.
+/// aside, or its <see cref="StandIn"/> lets it return, and then stops the node.
 /// </summary>
 /// <param name="witness">The member that remembers a later state of the store.</param>
 /// <param name="changed">Called when <see cref="Hold"/> may have changed.</param>
@@ -16,7 +15,7 @@ internal sealed class OldStoreHold(StoreWatchParts parts, NodeId witness, Action
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
     private volatile string? _obstacle;
-    private bool _mendsLosses;
+    private bool _returns;
 
     public NodeId Witness => witness;
 
@@ -43,20 +42,21 @@ internal sealed class OldStoreHold(StoreWatchParts parts, NodeId witness, Action
             await Task.Delay(Pause, parts.Cluster.Time, cancellationToken);
         }
 
-        if (_mendsLosses)
+        if (_returns)
         {
             await parts.Store.MarkPutBackAsync();
         }
 
-        parts.Stop(_mendsLosses
-            ? new RestartException("The store has rows of which all copies were lost.")
+        parts.Stop(_returns
+            ? new RestartException("The store is the one that this node had lost.")
             : new OldStoreException(WitnessLabel));
     }
 
     private async Task<string?> ObstacleAsync(CancellationToken cancellationToken)
     {
         var cluster = parts.Cluster;
-        var sound = await SoundMembersAsync(cancellationToken);
+        var others = cluster.Metadata.Current.Nodes.Keys.Where(node => node != cluster.Self).ToList();
+        var answers = await new PositionRequest(StorePosition.None, 0, witness).AskAsync(parts, others, cancellationToken);
 
         // Fetch the latest metadata, because the store's own is old too. It may also say that this node was removed or
         // replaced, which stops the node.
@@ -67,11 +67,10 @@ internal sealed class OldStoreHold(StoreWatchParts parts, NodeId witness, Action
             return "it was removed from the cluster";
         }
 
-        var mended = parts.Store.LossesMended(metadata, cluster.Self);
-        _mendsLosses = mended.Count > 0;
-        var obstacle = _mendsLosses
-            ? SetAsideRule.ObstacleToReturn(metadata, cluster.Self, sound, mended)
-            : SetAsideRule.Obstacle(metadata, cluster.Self, sound);
+        var sound = answers.Where(static answer => answer.Value.IsSound).Select(static answer => answer.Key).ToHashSet();
+        var obstacle = SetAsideRule.Obstacle(metadata, cluster.Self, sound);
+        _returns = obstacle is not null && StandIn.Awaits(parts.Store.History, parts.Store.Position.Progress.Count, answers.Values);
+        obstacle = _returns ? null : obstacle;
         obstacle ??= await parts.MayRunElsewhere(cancellationToken) ? "another process may be running as this member" : null;
         if (parts.PeerTimelines.Conflicts.Exists(static one => one.Conflict is TimelineConflict.MissedRollback))
         {
@@ -79,30 +78,8 @@ internal sealed class OldStoreHold(StoreWatchParts parts, NodeId witness, Action
             return "it has missed a rollback";
         }
 
-        return !parts.UncheckedWrites.Exist ? obstacle : obstacle is null ? TookWrites : $"{TookWrites}, and because {obstacle}";
-    }
-
-    private async Task<HashSet<NodeId>> SoundMembersAsync(CancellationToken cancellationToken)
-    {
-        var cluster = parts.Cluster;
-        var others = cluster.Metadata.Current.Nodes.Keys.Where(node => node != cluster.Self).ToList();
-        var request = new PositionRequest(StorePosition.None, 0, witness).ToBytes();
-        var replies = new ReplyQueue(Math.Max(1, others.Count));
-        foreach (var (slot, other) in others.Index())
-        {
-            cluster.Messenger.Send(other, Verb.StorePosition, request, parts.Timeout, replies, slot);
-        }
-
-        var sound = new HashSet<NodeId>();
-        for (var awaited = others.Count; awaited > 0; awaited--)
-        {
-            var reply = await replies.NextAsync(cancellationToken);
-            if (PositionAnswer.In(reply.Status, reply.Body) is { IsSound: true })
-            {
-                sound.Add(others[reply.Slot]);
-            }
-        }
-
-        return sound;
+        return _returns || !parts.UncheckedWrites.Exist ? obstacle
+            : obstacle is null ? TookWrites
+            : $"{TookWrites}, and because {obstacle}";
     }
 }

@@ -26,7 +26,7 @@ public sealed partial class OldStoreWatch(StoreWatchParts parts) : BackgroundLoo
     private readonly Queue<(NodeId Witness, PositionAnswer? Answer)> _replies = [];
     private Witnesses _witnesses = new(isStoreNew: false);
     private RememberedStores _metBefore = new();
-    private Epoch _storedEpoch;
+    private ClusterMetadata _stored = ClusterMetadata.Empty;
     private OldStoreHold? _verdict;
     private volatile StoreHold? _hold;
     private StoreHold? _reported;
@@ -59,7 +59,7 @@ public sealed partial class OldStoreWatch(StoreWatchParts parts) : BackgroundLoo
 
     public void CloseGate()
     {
-        (_metBefore, _storedEpoch) = (parts.Store.ReadPeers(), Metadata.Epoch);
+        (_metBefore, _stored) = (parts.Store.ReadPeers(), Metadata);
         using (_lock.Enter())
         {
             _witnesses = new Witnesses(parts.Store.IsNew);
@@ -88,6 +88,9 @@ public sealed partial class OldStoreWatch(StoreWatchParts parts) : BackgroundLoo
         Signal();
         await AwaitAsync(_checked, cancellationToken);
     }
+
+    /// <inheritdoc cref="StandIn.TryEndAsync"/>
+    public Task<bool> TryEndStandInAsync(CancellationToken cancellationToken) => parts.Store.StandIn.TryEndAsync(parts, cancellationToken);
 
     public override ValueTask DisposeAsync()
     {
@@ -154,7 +157,7 @@ public sealed partial class OldStoreWatch(StoreWatchParts parts) : BackgroundLoo
         {
             try
             {
-                await parts.Store.MarkOldAsync(_verdict.Witness);
+                await parts.Store.MarkOldAsync(_verdict.Witness, _stored.NextStorageId);
             }
             catch (IOException)
             {
@@ -208,7 +211,8 @@ public sealed partial class OldStoreWatch(StoreWatchParts parts) : BackgroundLoo
 
         foreach (var (witness, request) in due)
         {
-            parts.Cluster.Messenger.Send(witness, Verb.StorePosition, request.ToBytes(), parts.Timeout, new Sink(this, witness), 0);
+            var body = (request with { IsStandIn = parts.Store.StandIn.IsAnnounced }).ToBytes();
+            parts.Cluster.Messenger.Send(witness, Verb.StorePosition, body, parts.Timeout, new Sink(this, witness), 0);
         }
 
         return next - now;
@@ -255,7 +259,7 @@ public sealed partial class OldStoreWatch(StoreWatchParts parts) : BackgroundLoo
     /// metadata log that the witness lacks count as an accusation in return, and a pending rollback may excuse any.
     /// </summary>
     private bool IsDecisive(NodeId witness, PositionAnswer answer) => !answer.IsInDoubt
-        && parts.EpochOf(witness) >= _storedEpoch
+        && parts.EpochOf(witness) >= _stored.Epoch
         && !IsPending;
 
     private (NodeId Witness, PositionAnswer? Answer, bool IsFirst)? NextReply()

@@ -1,7 +1,5 @@
 using System.Buffers.Binary;
 using Coterie.Cluster.Membership;
-using Coterie.Model.Metadata;
-using Coterie.Model.Metadata.Losses;
 using Coterie.Model.Wire;
 using Coterie.Replica.Local;
 
@@ -25,10 +23,9 @@ public sealed class OwnStore(LocalState state, TimeProvider time)
     /// </summary>
     public bool IsNew { get; private set; }
 
-    /// <summary>The last position that the witnesses had of the member's previous store; none if they had none.</summary>
-    public LostStore Previous { get; private set; }
+    public StandIn StandIn { get; } = new(state);
 
-    /// <summary>Whether this store was found to be the lost one of ranges that have no other copy, and is not in service yet.</summary>
+    /// <summary>Whether this store was found to be the one that a stand-in had replaced, and is not in service yet.</summary>
     public bool IsPutBack => _history.FoundOldBy is not null && state.IsPutBack();
 
     public StorePosition Position => new(_history.Created, new StoreProgress(_history.Starts[^1].Start, Volatile.Read(ref _count)));
@@ -45,14 +42,12 @@ public sealed class OwnStore(LocalState state, TimeProvider time)
         var history = isNew ? new StoreHistory(Now, []) : state.StoreHistory() is { } stored ? StoreHistory.Read(stored) : _history;
         var id = BinaryPrimitives.ReadInt64BigEndian(ids.NextGuid().ToByteArray(bigEndian: true));
         await SaveAsync(history.Started(id == 0 ? 1 : id, state.StoreCount()));
-        if (state.PreviousStore() is { } previous)
-        {
-            var reader = new ByteReader(previous);
-            Previous = AsLost(StorePosition.Read(ref reader));
-        }
-
+        StandIn.Load();
         (IsNew, _count, _startedAt) = (isNew, _history.Starts[^1].Count, time.GetTimestamp());
     }
+
+    /// <summary>Whether the store had this table before it was found to be old.</summary>
+    public bool Knew(StorageId table) => table.Value < state.KnownTables();
 
     /// <summary>Notes that a value of <see cref="NextCount"/> is durable.</summary>
     public void Reached(long count) => Volatile.Write(ref _count, count);
@@ -63,20 +58,11 @@ public sealed class OwnStore(LocalState state, TimeProvider time)
     public async Task AcceptAsync()
     {
         await ForgetPeersAsync();
+        await StandIn.SetAsync(isActive: false);
         await SaveAsync(new StoreHistory(Math.Max(Now, _history.Created + 1), [_history.Starts[^1]]));
         IsNew = true;
         await state.SetPutBackAsync(false);
     }
-
-    /// <summary>The records of lost ranges whose rows this store has: it is their lost store itself, and no earlier copy of it.</summary>
-    public List<RangeLoss> LossesMended(ClusterMetadata metadata, NodeId self) =>
-    [
-        .. from loss in metadata.Losses
-           let lost = new StorePosition(loss.Store.Created, new StoreProgress(loss.Store.Start, loss.Store.Count))
-           where loss.Kind == LossKind.AllCopies && loss.Reporter == self && _history.Lists(lost.Progress.Start)
-               && !_history.IsBehind(lost, witnessHasRunSince: true, Position.Progress.Count)
-           select loss,
-    ];
 
     /// <summary>Deletes what this store remembers as a witness. Call it before the node listens.</summary>
     /// <exception cref="IOException">The change could not be made durable.</exception>
@@ -91,33 +77,21 @@ public sealed class OwnStore(LocalState state, TimeProvider time)
     internal RememberedStores ReadPeers() => state.RememberedStores() is { } stored ? RememberedStores.Read(stored) : new();
 
     /// <summary>
-    /// Notes what a witness remembers of an earlier store of this member. It also raises this store's creation time above that one's, which
-    /// is needed if the earlier store was created under a clock that was ahead.
+    /// Raises a new store's creation time above that of an earlier store of this member, which a witness remembers. That is needed if the
+    /// earlier store was created under a clock that was ahead.
     /// </summary>
-    internal async Task FollowAsync(StorePosition earlier)
+    internal Task FollowAsync(StorePosition earlier) => earlier.Created < _history.Created || _history.Lists(earlier.Progress.Start)
+        ? Task.CompletedTask
+        : SaveAsync(_history with { Created = earlier.Created + 1 });
+
+    /// <param name="nextStorageId">That of the store's own metadata. A held store goes on to learn of later tables.</param>
+    internal async Task MarkOldAsync(NodeId witness, uint nextStorageId = 0)
     {
-        if (earlier == StorePosition.None || _history.Lists(earlier.Progress.Start))
-        {
-            return;
-        }
-
-        if (Previous == default || (earlier.Created, earlier.Progress.Count).CompareTo((Previous.Created, Previous.Count)) > 0)
-        {
-            await state.SetPreviousStoreAsync(earlier.ToBytes());
-            Previous = AsLost(earlier);
-        }
-
-        if (earlier.Created >= _history.Created)
-        {
-            await SaveAsync(_history with { Created = earlier.Created + 1 });
-        }
+        await state.SetKnownTablesAsync(nextStorageId);
+        await SaveAsync(_history with { FoundOldBy = witness });
     }
 
-    internal Task MarkOldAsync(NodeId witness) => SaveAsync(_history with { FoundOldBy = witness });
-
     internal Task MarkPutBackAsync() => state.SetPutBackAsync(true);
-
-    private static LostStore AsLost(StorePosition position) => new(position.Created, position.Progress.Start, position.Progress.Count);
 
     private long Now => time.GetUtcNow().ToUnixTimeMilliseconds();
 

@@ -29,12 +29,19 @@ internal readonly record struct PositionAnswer(StorePosition Remembered, bool Ha
     /// <summary>Whether the witness has passed the check at its start, and is not held.</summary>
     public bool Serves { get; init; }
 
+    /// <summary>
+    /// Null unless the remembered store is a <see cref="StandIn"/>. Then it is the last position of the store that it stands in for, or
+    /// none if the witness has not met that store.
+    /// </summary>
+    public StorePosition? Awaited { get; init; }
+
     public void Write(IBufferWriter<byte> destination)
     {
         Remembered.Write(destination);
         var flags = (HasRunSince ? HasRunSinceFlag : 0) | (IsChecking ? IsCheckingFlag : 0) | (IsSound ? IsSoundFlag : 0)
             | (IsInDoubt ? IsInDoubtFlag : 0) | (Serves ? ServesFlag : 0);
         destination.WriteByte((byte)flags);
+        Awaited?.Write(destination);
     }
 
     /// <summary>Returns the answer in a reply; null if the request failed or the answer is invalid.</summary>
@@ -54,6 +61,7 @@ internal readonly record struct PositionAnswer(StorePosition Remembered, bool Ha
     {
         var reader = new ByteReader(body);
         var (remembered, flags) = (StorePosition.Read(ref reader), reader.ReadByte());
+        StorePosition? awaited = reader.Remaining == 0 ? null : StorePosition.Read(ref reader);
         reader.ExpectEnd("the answer with a store's position");
         return new PositionAnswer(remembered, (flags & HasRunSinceFlag) != 0)
         {
@@ -61,6 +69,7 @@ internal readonly record struct PositionAnswer(StorePosition Remembered, bool Ha
             IsSound = (flags & IsSoundFlag) != 0,
             IsInDoubt = (flags & IsInDoubtFlag) != 0,
             Serves = (flags & ServesFlag) != 0,
+            Awaited = awaited,
         };
     }
 }

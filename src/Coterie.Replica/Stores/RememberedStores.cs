@@ -12,22 +12,37 @@ internal sealed class RememberedStores : IWritable
     /// <summary>Whether anything has changed since this was last cleared.</summary>
     public bool HasChanged { get; set; }
 
+    public IEnumerable<NodeId> StandIns => _stores.Where(static one => one.Value.Awaited is not null).Select(static one => one.Key);
+
     public PositionAnswer Of(NodeId member) => _stores.GetValueOrDefault(member);
 
     /// <summary>
     /// Records a member's new start. It is refused if this node remembers another start that the member has not checked yet, because that
-    /// start may prove the member's store to be old.
+    /// start may prove the member's store to be old. For the known start, it records only the end of a stand-in.
     /// </summary>
-    /// <returns>Whether a new start was recorded.</returns>
+    /// <returns>Whether anything was recorded.</returns>
     public bool TryRecord(NodeId member, PositionRequest request)
     {
-        var (known, start) = (Of(member).Remembered.Progress.Start, request.Position.Progress.Start);
-        if (start == 0 || start == known || (known != 0 && known != request.CheckedStart))
+        var before = Of(member);
+        var (known, start) = (before.Remembered.Progress.Start, request.Position.Progress.Start);
+        if (start != 0 && start == known && before.Awaited is not null && !request.IsStandIn)
+        {
+            _stores[member] = before with { Awaited = null };
+        }
+        else if (start != 0 && start != known && (known == 0 || known == request.CheckedStart))
+        {
+            // A stand-in that follows another stands in for the same store.
+            var replaced = before.Remembered.Created == request.Position.Created ? StorePosition.None : before.Remembered;
+            _stores[member] = new PositionAnswer(request.Position, HasRunSince: true)
+            {
+                Awaited = request.IsStandIn ? before.Awaited ?? replaced : null,
+            };
+        }
+        else
         {
             return false;
         }
 
-        _stores[member] = new PositionAnswer(request.Position, HasRunSince: true);
         HasChanged = true;
         return true;
     }
@@ -38,7 +53,7 @@ internal sealed class RememberedStores : IWritable
         var known = Of(member).Remembered;
         if (known.Progress.Start == progress.Start && known.Progress.Count < progress.Count)
         {
-            _stores[member] = new PositionAnswer(known with { Progress = progress }, HasRunSince: true);
+            _stores[member] = Of(member) with { Remembered = known with { Progress = progress }, HasRunSince = true };
             HasChanged = true;
         }
     }
@@ -59,6 +74,12 @@ internal sealed class RememberedStores : IWritable
             destination.WriteNode(member);
             memory.Remembered.Write(destination);
         }
+
+        foreach (var member in StandIns)
+        {
+            destination.WriteNode(member);
+            Of(member).Awaited!.Value.Write(destination);
+        }
     }
 
     /// <exception cref="MalformedDataException">The stored value is corrupt.</exception>
@@ -71,7 +92,12 @@ internal sealed class RememberedStores : IWritable
             remembered._stores[reader.ReadNode()] = new PositionAnswer(StorePosition.Read(ref reader), HasRunSince: false);
         }
 
-        reader.ExpectEnd("the remembered stores");
+        while (reader.Remaining > 0)
+        {
+            var member = reader.ReadNode();
+            remembered._stores[member] = remembered.Of(member) with { Awaited = StorePosition.Read(ref reader) };
+        }
+
         return remembered;
     }
 }

@@ -42,23 +42,6 @@ internal static class SetAsideRule
         return sound.Count == 0 ? "all other nodes are down, old or recovering" : null;
     }
 
-    /// <summary>
-    /// Why a store that has the rows of lost ranges cannot be taken into service yet; null if it can. It gives up its other ranges, so
-    /// none of them may have had a quorum on this store and on others that are lost or in doubt.
-    /// </summary>
-    /// <param name="mended">The records of the lost ranges whose rows the store has.</param>
-    public static string? ObstacleToReturn(ClusterMetadata metadata, NodeId self, IReadOnlySet<NodeId> sound, List<RangeLoss> mended)
-    {
-        var lacking = metadata.Losses.Where(loss => loss.Kind == LossKind.Quorum && loss.Nodes.Contains(self))
-            .SelectMany(static loss => loss.Tables).ToHashSet();
-        return RangesOf(metadata, self)
-            .Where(range => range.Replicas.Count > 1 && !IsIn(mended, range))
-            .Where(range => 2 * range.Replicas.Count(one => !sound.Contains(one.Id)) > range.Replicas.Count
-                || range.Keyspace.Tables.Values.Any(table => lacking.Contains(table.StorageId.Value)))
-            .Select(static range => $"it may have writes to the keyspace {range.Keyspace.Name} that no other replica has")
-            .FirstOrDefault();
-    }
-
     private static IEnumerable<(KeyspaceSchema Keyspace, IReadOnlyList<NodeInfo> Replicas)> RangesOf(
         ClusterMetadata metadata, NodeId self) =>
         from keyspace in metadata.Stored.Values

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Coterie.Cluster.Membership;
 using Coterie.Cluster.Metadata.View;
 using Coterie.Cluster.Transport;
@@ -19,10 +20,18 @@ public sealed class StoreWitness(LocalState state, IMetadataView metadata, OldSt
     private readonly TrackedLock _lock = new();
     private RememberedStores _stores = new();
     private Task _savingStart = Task.CompletedTask;
+    private volatile ImmutableHashSet<NodeId> _standIns = [];
+
+    /// <summary>The members whose store is a <see cref="StandIn"/>.</summary>
+    public ImmutableHashSet<NodeId> StandIns => _standIns;
 
     /// <summary>Reads the stored positions. Call it before the node listens.</summary>
     /// <exception cref="MalformedDataException">They are corrupt.</exception>
-    public void Load(OwnStore store) => _stores = store.ReadPeers();
+    public void Load(OwnStore store)
+    {
+        _stores = store.ReadPeers();
+        _standIns = [.. _stores.StandIns];
+    }
 
     /// <summary>Takes the count from a member's heartbeat.</summary>
     public void Hear(NodeId member, StoreProgress progress)
@@ -88,6 +97,7 @@ public sealed class StoreWitness(LocalState state, IMetadataView metadata, OldSt
     {
         _stores.KeepOnly(metadata.Current.Nodes.ContainsKey);
         _stores.HasChanged = false;
+        _standIns = [.. _stores.StandIns];
         try
         {
             await state.SetRememberedStoresAsync(_stores.ToBytes());

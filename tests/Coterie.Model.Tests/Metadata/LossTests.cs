@@ -10,7 +10,7 @@ public sealed class LossTests
 {
     private static readonly NodeId First = TestSchema.Bootstrap.Nodes[0].Id, Second = TestSchema.Bootstrap.Nodes[1].Id;
 
-    private static readonly RangeLoss Lost = new(LossKind.AllCopies, [First], [1, 2]) { Reporter = First, Store = new(3, 4, 5) };
+    private static readonly RangeLoss Lost = new(LossKind.AllCopies, [First], [1, 2]) { Reporter = First };
 
     private static readonly ClusterMetadata Recorded = TestSchema.After(
         TestSchema.Bootstrapped with { FormatLevel = RangeLoss.Since },
@@ -48,6 +48,16 @@ public sealed class LossTests
     }
 
     [Fact]
+    public void A_removal_does_not_accept_the_loss_of_a_node_that_is_being_replaced()
+    {
+        var grown = TestSchema.After(Recorded, new AddNode(TestSchema.Node(3, "dc1", "r2")), new AddNode(TestSchema.Node(4, "dc1", "r2")));
+
+        var after = TestSchema.After(grown with { Ring = grown.Ring with { Gone = [First] } }, new RemoveNode(Second, IsGone: true));
+
+        Assert.Equal([Lost, new RangeLoss(LossKind.Accepted, [Second], [1, 2])], after.Losses);
+    }
+
+    [Fact]
     public void A_repeated_record_changes_nothing_and_an_ended_one_is_removed()
     {
         Assert.False(MetadataTransition.Apply(Recorded, new ChangeLosses([Lost], [])).Changed);
@@ -62,7 +72,7 @@ public sealed class LossTests
     public void The_change_and_the_metadata_have_the_documented_bytes()
     {
         const string Node = "00000002000000000000000000000000";
-        const string Loss = $"01 00000001{Node} 000000020000000100000002 {Node} 000000000000000300000000000000040000000000000005";
+        const string Loss = $"01 00000001{Node} 000000020000000100000002 {Node}";
         var losses = "00000001" + Loss.Replace(" ", "", StringComparison.Ordinal);
 
         Assert.Equal($"011B{losses}00000000", Convert.ToHexString(MetadataCodec.Encode(new ChangeLosses([Lost], []))));

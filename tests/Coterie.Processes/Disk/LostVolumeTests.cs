@@ -38,7 +38,7 @@ public sealed class LostVolumeTests : IDisposable
 
         await ExpectStatusAsync(nodes[0], "No problems found");
         await writes.VerifyAsync(client, ConsistencyLevel.One);
-        Assert.Single(Directory.EnumerateDirectories(nodes[2].DataDirectory, "store.old-*"));
+        Assert.Empty(Directory.EnumerateDirectories(nodes[2].DataDirectory, "store.old-*"));
     }
 
     [Fact]

@@ -34,6 +34,23 @@ public sealed class RememberedStoresTests
     }
 
     [Fact]
+    public void The_store_that_stand_ins_replace_is_awaited_until_one_has_ended_its_role()
+    {
+        StorePosition first = At(2, 5) with { Created = 900 }, second = At(3, 5) with { Created = 901 };
+        _stores.TryRecord(Member, new PositionRequest(first, 1, default) { IsStandIn = true });
+        _stores.TryRecord(Member, PositionRequest.Read((new PositionRequest(second, 2, default) { IsStandIn = true }).ToBytes()));
+        _stores.Hear(Member, new StoreProgress(3, 9));
+        var restarted = RememberedStores.Read(_stores.ToBytes());
+        Assert.Equal(At(1, 10), PositionAnswer.In(ReplyStatus.Ok, restarted.Of(Member).ToBytes())?.Awaited);
+
+        Assert.True(restarted.TryRecord(Member, new PositionRequest(second, 0, default)));
+
+        // A request from before that may still arrive.
+        Assert.False(restarted.TryRecord(Member, new PositionRequest(second, 3, default) { IsStandIn = true }));
+        Assert.Null(restarted.Of(Member).Awaited);
+    }
+
+    [Fact]
     public void A_witness_that_has_lost_its_memory_records_any_start() =>
         Assert.True(new RememberedStores().TryRecord(Member, new PositionRequest(At(2, 5), 1, default)));
 

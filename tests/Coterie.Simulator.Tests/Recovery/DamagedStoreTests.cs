@@ -64,6 +64,21 @@ public sealed class DamagedStoreTests
     });
 
     [Fact]
+    public void An_earlier_acceptance_does_not_cover_later_damage() => Run(Nodes(3), 1, Leaderless, static script =>
+    {
+        script.Unmount(0);
+        script.AwaitLoss(LossKind.AllCopies);
+        script.Cluster.AcceptLosses(LossKind.AllCopies);
+        script.KeysOf("r");
+        script.Write("r", 0, RowCount);
+        Rot(script.Cluster.Nodes[0]);
+
+        script.Must("ALTER KEYSPACE r WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 3}");
+
+        script.AwaitLoss(LossKind.Quorum);
+    });
+
+    [Fact]
     public void Rows_that_only_the_damaged_store_has_reach_the_others_first() => Run(Unrepaired, 3, Leaderless, static script =>
     {
         var node = script.Cluster.Nodes[0];

@@ -1,8 +1,10 @@
+using Coterie.Dynamo.Tables;
 using Coterie.Model.Metadata.Losses;
 using Coterie.Simulator.Checkers;
 using Coterie.Simulator.Client;
 using Coterie.Simulator.Mistakes;
 using Coterie.Simulator.Runs;
+using Coterie.Simulator.Tests.Items;
 using Coterie.Simulator.Tests.Runs;
 using Coterie.Storage.Writer;
 using static Coterie.Simulator.Tests.Recovery.DiskSteps;
@@ -107,61 +109,110 @@ public sealed class LostRangeTests
         Assert.Equal((LossKind.Quorum, lost.Value), (loss.Kind, loss.Tables.Single()));
     });
 
+    /// <summary>The other ranges of these nodes have lost one copy or two.</summary>
     [Theory]
-    [InlineData(Leaderless)]
-    [InlineData(LeaderBased)]
-    public void All_three_copies_of_a_range_come_back_without_a_command(string kind) => Script.Run(
-        Nodes(7) with { Datacenters = 2 },
-        script =>
+    [InlineData(Leaderless, 0)]
+    [InlineData(Leaderless, 20)]
+    [InlineData(LeaderBased, 0)]
+    [InlineData(LeaderBased, 20)]
+    public void All_three_copies_of_a_range_come_back_without_a_command(string kind, int secondsApart) => Run(Nodes(7), 3, kind, script =>
+    {
+        var key = script.Longs("SELECT k FROM r.t")[0];
+        var volumes = script.Unmount(ReplicasOfOneRange(script));
+        script.AwaitLoss(LossKind.AllCopies);
+        foreach (var volume in volumes)
         {
-            script.Must(
-                $"CREATE KEYSPACE r WITH replication = {{'class': 'NetworkTopologyStrategy', 'dc2': 3}}{kind}",
-                "CREATE TABLE r.t (k bigint PRIMARY KEY)");
-            script.Write("r", 0, RowCount, All);
+            script.Mount(volume);
+            script.Wait(secondsApart);
+        }
+
+        script.Await(() => script.Lost(LossKind.AllCopies).Count == 0);
+        script.Wait(5);
+        script.Write("r", (int)key, (int)key + 1);
+        if (kind == LeaderBased && script.Cluster.Nodes.Any(static node => !node.IsWhole))
+        {
+            // Other groups have lost two members of three.
+            script.AwaitLinks();
+            script.TakeOver();
+        }
+
+        Assert.Equal(Below(RowCount), script.KeysOf("r"));
+    });
+
+    /// <summary>Most voters are emptied, so no loss can be recorded in the first minute.</summary>
+    [Theory]
+    [InlineData(Leaderless, 5)]
+    [InlineData(Leaderless, 90)]
+    [InlineData(LeaderBased, 5)]
+    [InlineData(LeaderBased, 90)]
+    public void Two_stores_of_three_come_back_with_the_writes_that_only_they_have(string kind, int seconds) =>
+        Run(Nodes(3) with { HintWindow = TimeSpan.Zero }, 1, kind, script =>
+        {
+            script.CreateTable("three", copies: 3, Leaderless);
             script.Wait(1);
-            var volumes = script.Unmount(ReplicasOfOneRange(script));
-            script.AwaitLoss(LossKind.AllCopies);
+            script.Cluster.Nodes[0].Kill();
+            script.Write("three", 0, RowCount, via: 1);
+            script.Cluster.Nodes.Skip(1).ToList().ForEach(static node => node.Kill());
+            script.Cluster.Nodes[0].Start();
+            var volumes = script.Unmount(1, 2);
+            script.Wait(seconds);
+            Assert.Contains(Reason, script.AskOnce("SELECT k FROM r.t", 0).Text, StringComparison.Ordinal);
+
             script.Mount(volumes);
-            script.Await(() => script.Lost(LossKind.AllCopies).Count == 0);
+
             Assert.Equal(Below(RowCount), script.KeysOf("r"));
+            Assert.Equal(Below(RowCount), script.KeysOf("three"));
+            Assert.All(script.Cluster.Nodes, static node => Assert.Empty(node.StoresSetAside));
         });
 
     [Theory]
     [InlineData(Leaderless)]
     [InlineData(LeaderBased)]
-    public void Stores_that_alone_have_writes_of_another_table_are_not_emptied(string kind) => Run(Nodes(5), 1, Leaderless, script =>
+    public void A_store_comes_back_while_another_node_is_down_and_after_a_second_empty_one(string kind) => Run(Nodes(3), 1, kind, script =>
     {
-        script.CreateTable("three", copies: 3, kind);
-        script.Write("three", 0, RowCount, All);
-        var volumes = script.Unmount(1, 2);
-        script.AwaitLoss(LossKind.AllCopies);
-        script.Wait(30);
+        script.Cluster.Nodes[1].Kill();
+        var volumes = script.Unmount(2);
+        script.Wait(5);
+        script.Unmount(2);
+        script.Wait(5);
 
-        script.Mount(volumes[0]);
+        script.Mount(volumes);
 
-        ExpectHeld(script, script.Cluster.Nodes[1], "writes to the keyspace three that no other replica has");
+        script.Await(() => script.Cluster.Nodes[2].IsServing);
+        script.Cluster.Nodes[1].Start();
+        Assert.Equal(Below(RowCount), script.KeysOf("r"));
     });
 
-    [Fact]
-    public void A_store_that_is_put_back_brings_no_deleted_row_of_another_table_back() => Run(
+    /// <summary>The planted mistake: the empty store lets deletions be swept while the lost one may still be put back.</summary>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_store_that_is_put_back_brings_deleted_rows_back_only_if_they_were_swept(bool isPlanted) => Run(
         Nodes(3) with { Configure = static node => Hurried.Repair(Hurried.Members(node)) },
         copies: 1,
         Leaderless,
-        static script =>
+        script =>
         {
             script.CreateTable("three", copies: 3, Leaderless);
             script.Must("ALTER TABLE three.t WITH gc_grace_seconds = 0");
             script.Write("three", 0, RowCount, All);
             var volumes = script.Unmount(2);
             script.AwaitLoss(LossKind.AllCopies);
+            if (isPlanted)
+            {
+                script.Cluster.Nodes[2].Node!.Deletes!.Exchanges.IsStandIn = static () => false;
+            }
+
             script.Must([.. Below(RowCount).Select(static key => $"DELETE FROM three.t WHERE k = {key}")]);
             script.Wait(300);
-            Assert.True(script.Cluster.Nodes[0].Node!.Counters.Trees.EntriesSwept.Value >= RowCount);
 
             script.Mount(volumes);
+
             Assert.Equal(Below(RowCount), script.KeysOf("r"));
             AwaitWhole(script);
-            Assert.Empty(script.Longs("SELECT k FROM three.t", All));
+            Assert.Equal(isPlanted, script.Longs("SELECT k FROM three.t", All).Count > 0);
+            script.Wait(300);
+            Assert.True(script.Cluster.Nodes[0].Node!.Counters.Trees.EntriesSwept.Value >= RowCount);
         });
 
     [Fact]
@@ -187,6 +238,26 @@ public sealed class LostRangeTests
         script.Mount(volumes);
         ExpectHeld(script, script.Cluster.Nodes[2], "the only copy");
     });
+
+    [Theory]
+    [InlineData(TableMode.Global)]
+    [InlineData(TableMode.Agreed)]
+    public void The_DynamoDB_API_gives_the_reason_too(TableMode mode)
+    {
+        var table = new OneTable(mode, Nodes(3));
+        var cluster = table.Cluster;
+        Assert.True(cluster.Alter(copies: 1));
+        cluster.Simulation.RunFor(TimeSpan.FromSeconds(60));
+        cluster.Nodes[2].MoveStoreAway();
+        cluster.Simulation.RunFor(TimeSpan.FromSeconds(10));
+
+        var puts = Below(RowCount).Select(key => table.Ask("PutItem", $"'Item': {{'p': {{'S': '{key}'}}, 'c': {{'N': '1'}}}}")).ToList();
+
+        Assert.InRange(puts.Count(static put => put.IsOk), 1, RowCount - 1);
+        Assert.All(
+            [table.Ask("Scan", "'ConsistentRead': true"), .. puts.Where(static put => !put.IsOk)],
+            static (DynamoReply reply) => Assert.Contains(Reason, reply.Body.ToJsonString(), StringComparison.Ordinal));
+    }
 
     [Fact]
     public void A_table_that_only_the_empty_store_had_is_lost_when_the_first_one_is_back() => Run(Nodes(3), 1, Leaderless, static script =>

@@ -14,7 +14,6 @@ public static class Exclusions
         (
             [Feature.WritesAtOne, Feature.WritesAtAny, Feature.EventualItems],
             [FaultKind.LoseStore, FaultKind.BadBlock, FaultKind.OldDisk, FaultKind.Remove, Layout.PeriodicSync]),
-        ([FaultKind.Unmount], [Layout.TwoCopies, Layout.ThreeCopies]),
         ([Feature.WritesAtAll], [FaultKind.OldDisk, FaultKind.Remove]),
         (
             [Feature.SweptRows, Feature.ExpiringRows, Feature.MaxTtl],

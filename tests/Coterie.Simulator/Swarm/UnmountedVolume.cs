@@ -1,5 +1,8 @@
+using Coterie.Model.Ids;
+using Coterie.Model.Metadata;
 using Coterie.Model.Metadata.Losses;
 using Coterie.Model.Metadata.Ring;
+using Coterie.Model.Schema;
 using Coterie.Simulator.Cluster;
 using Coterie.Simulator.Faults;
 using Coterie.Simulator.Kernel;
@@ -7,64 +10,68 @@ using Coterie.Simulator.Kernel;
 namespace Coterie.Simulator.Swarm;
 
 /// <summary>
-/// Starts a node that has the only copy of some rows on an empty disk, amid faults, and puts its disk back once the loss is recorded. No
-/// command follows, and the workloads' checks apply as they are.
+/// Starts all replicas of a range on empty disks, amid faults, and puts their disks back, before or after the loss is recorded. No command
+/// follows, and the workloads' checks apply as they are.
 /// </summary>
 /// <param name="faults">Injects faults that lose no data, and logs the events.</param>
 internal sealed class UnmountedVolume(SimulatedCluster cluster, FaultPlan faults)
 {
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(3);
 
-    /// <summary>Longer than a node takes to record all its lost ranges once it has recorded the first.</summary>
-    private static readonly TimeSpan AllRecorded = TimeSpan.FromSeconds(5);
-
     private readonly SeededRandom _random = cluster.Simulation.RandomStream("unmounted volume");
 
-    /// <returns>False if the cluster has no node whose ranges all have one copy.</returns>
+    /// <returns>False if no node would survive, or if a Raft group could lose its majority, which needs a takeover.</returns>
     /// <exception cref="SimulationViolationException">The loss is not recorded, or does not end.</exception>
     public bool TryRun()
     {
-        var metadata = cluster.Newest;
-        var ranges = metadata.Stored.Values.SelectMany(keyspace => PlacedRange.AllOf(metadata, keyspace)).ToList();
-        if (metadata.FormatLevel < RangeLoss.Since || cluster.Nodes.Count < 3
-            || !ranges.TrueForAll(static range => range.Present.Count == 1))
-        {
-            return false;
-        }
-
         Await("the cluster was not whole", () => cluster.Nodes.All(static node => node.IsWhole));
-        var holders = cluster.Nodes.Where(HasRowsInUse).ToList();
-        if (holders.Count == 0)
+        var metadata = cluster.Newest;
+        var inUse = RangesOf(metadata, keyspace => metadata.Keyspaces.ContainsKey(keyspace.Name) && keyspace.TablesInUse.Any());
+        var replicas = inUse.Count == 0 ? [] : inUse[_random.Next(inUse.Count)];
+        var nodes = cluster.Nodes.Where(node => replicas.Contains(node.Node!.Id)).ToList();
+        if (metadata.FormatLevel < RangeLoss.Since || nodes.Count == 0 || cluster.Nodes.Count < Math.Max(3, nodes.Count + 1)
+            || RangesOf(metadata, static keyspace => keyspace.IsLeaderBased).Exists(static range => range.Count > 1))
         {
             return false;
         }
 
-        var node = holders[_random.Next(holders.Count)];
-        node.MayFormCluster = false;
-        node.Crash(silent: false);
-        var volume = node.CopyDisk();
-        node.LoseStore();
-        faults.Note($"unmounted the volume of {node.Machine.Name}");
+        var keepsFounder = cluster.Nodes.Except(nodes).Any(static node => node.MayFormCluster);
+        nodes.ForEach(static node => node.Crash(silent: false));
+        var volumes = nodes.ConvertAll(static node => node.CopyDisk());
+        foreach (var node in nodes)
+        {
+            node.MayFormCluster &= keepsFounder;
+            node.LoseStore();
+            faults.Note($"unmounted the volume of {node.Machine.Name}");
+        }
+
         faults.RunFor(_random.Between(TimeSpan.Zero, TimeSpan.FromSeconds(6)));
         faults.HealAll();
-        Await("the loss was not recorded", () => node.IsServing && HasLostRanges());
-        cluster.Simulation.RunFor(AllRecorded);
+        if (_random.Chance(0.6))
+        {
+            Await("the loss was not recorded", HasLostRanges);
+        }
 
-        node.Crash(silent: false);
-        node.RestoreDisk(volume, isMachineDown: false);
-        node.Start();
-        faults.Note($"mounted the volume of {node.Machine.Name}");
+        nodes.ForEach(static node => node.Crash(silent: false));
+        foreach (var (node, volume) in nodes.Zip(volumes))
+        {
+            node.RestoreDisk(volume, isMachineDown: false);
+            node.Start();
+            faults.Note($"mounted the volume of {node.Machine.Name}");
+        }
+
         Await("the loss did not end", () => cluster.Nodes.All(static one => one.IsWhole) && !HasLostRanges());
         cluster.AwaitServing(Limit);
         return true;
     }
 
-    private bool HasRowsInUse(SimulatedNode node)
-    {
-        var (tables, hasRows) = (cluster.Newest.TablesInUse.Select(static table => table.StorageId).ToHashSet(), false);
-        node.Machine.Process!.Inspect(() => hasRows = node.Node!.Ranges!.Held().Exists(range => tables.Contains(range.Table)));
-        return hasRows;
-    }
+    private static List<HashSet<NodeId>> RangesOf(ClusterMetadata metadata, Func<KeyspaceSchema, bool> isChosen) =>
+    [
+        .. from keyspace in metadata.Stored.Values
+           where isChosen(keyspace)
+           from range in PlacedRange.AllOf(metadata, keyspace)
+           select range.Present.Select(static replica => replica.Id).ToHashSet(),
+    ];
 
     private bool HasLostRanges() => cluster.Nodes.Any(static node => node.LastMetadata.Losses.Any(loss => loss.Kind == LossKind.AllCopies));
 

@@ -36,7 +36,8 @@ internal static class LossFindings
                 Kind = FindingKinds.WritesMayBeLost,
                 Effect = $"Acknowledged writes to {tables} may be missing",
                 Cause = $"a quorum of their copies was lost at once, with the data of {nodes}",
-                Next = "Keep the lost stores, and check the tables against a backup. Then dismiss this with `coterie accept-loss`.",
+                Next = "Keep the lost stores, and check the tables against a backup. "
+                    + "Then dismiss this: `coterie accept-loss --only-warnings`.",
             };
     }
 }

@@ -36,11 +36,24 @@ internal static class LossTransition
         };
         if (!gone.IsEmpty && next.Losses.Length < Limits.LossesMax)
         {
-            var least = change is RemoveNode { IsGone: true } or TakeOver { Gone.IsEmpty: false } ? 0 : firstNew;
-            next = Add(next, new RangeLoss(LossKind.Accepted, gone, [.. StoredTables(metadata).Where(table => table >= least)]));
+            next = Add(next, new RangeLoss(LossKind.Accepted, gone, [.. StoredTables(metadata).Where(table => table >= firstNew)]));
+            next = change switch
+            {
+                RemoveNode { IsGone: true } removal => Add(next, Removed(next, removal.Node)),
+                TakeOver { Gone.IsEmpty: false } => Add(next, new RangeLoss(LossKind.Accepted, gone, [.. StoredTables(metadata)])),
+                _ => next,
+            };
         }
 
         return Pruned(next);
+    }
+
+    /// <summary>The acceptance of a removal. It includes the nodes that were removed before, but none that is being replaced.</summary>
+    private static RangeLoss Removed(ClusterMetadata metadata, NodeId node)
+    {
+        ImmutableSortedSet<uint> tables = [.. StoredTables(metadata)];
+        var earlier = metadata.Ring.Gone.Where(gone => tables.All(table => metadata.HasLoss(LossKind.Accepted, new(table), [gone])));
+        return new RangeLoss(LossKind.Accepted, [node, .. earlier], tables);
     }
 
     private static bool Voids(MetadataChange change, RangeLoss accepted, ImmutableSortedSet<NodeId> gone) => change switch
@@ -118,5 +131,5 @@ internal static class LossTransition
     }
 
     private static IEnumerable<uint> StoredTables(ClusterMetadata metadata) =>
-        metadata.Stored.Values.SelectMany(static keyspace => keyspace.Tables.Values).Select(static table => table.StorageId.Value);
+        metadata.StoredTables.Select(static table => table.StorageId.Value);
 }

@@ -19,9 +19,6 @@ public enum LossKind : byte
     Accepted = 3,
 }
 
-/// <summary>The last position of a lost store that its peers remembered. It tells that store from an earlier copy of it.</summary>
-public readonly record struct LostStore(long Created, long Start, long Count);
-
 /// <summary>
 /// The cluster's record that some nodes have lost their copies of some tables at the same time. See docs/decisions/0056-lost-ranges.md.
 /// </summary>
@@ -38,9 +35,6 @@ public sealed record RangeLoss(LossKind Kind, ImmutableSortedSet<NodeId> Nodes, 
     /// <summary>The replica that has reported the loss of all copies; the default value for the other kinds.</summary>
     public NodeId Reporter { get; init; }
 
-    /// <summary>The store that the reporter has lost; the default value if it has lost none, or no peer remembered it.</summary>
-    public LostStore Store { get; init; }
-
     /// <summary>Whether the record concerns the table on all of these replicas.</summary>
     public bool Covers(StorageId table, IEnumerable<NodeId> replicas) => Tables.Contains(table.Value) && Nodes.IsSupersetOf(replicas);
 
@@ -49,11 +43,11 @@ public sealed record RangeLoss(LossKind Kind, ImmutableSortedSet<NodeId> Nodes, 
     public override int GetHashCode() => HashCode.Combine(Kind, Reporter, Nodes.Count, Tables.Count);
 
     internal bool DiffersOnlyInTables(RangeLoss other) =>
-        (Kind, Reporter, Store) == (other.Kind, other.Reporter, other.Store) && Nodes.SetEquals(other.Nodes);
+        (Kind, Reporter) == (other.Kind, other.Reporter) && Nodes.SetEquals(other.Nodes);
 
     internal static ImmutableArray<RangeLoss> ReadAll(ref ByteReader reader)
     {
-        var losses = new RangeLoss[reader.ReadCount(Limits.LossesMax, 49, "losses")];
+        var losses = new RangeLoss[reader.ReadCount(Limits.LossesMax, 25, "losses")];
         for (var i = 0; i < losses.Length; i++)
         {
             losses[i] = Read(ref reader);
@@ -85,11 +79,7 @@ public sealed record RangeLoss(LossKind Kind, ImmutableSortedSet<NodeId> Nodes, 
 
         return !isValid
             ? throw new MalformedDataException("loss: its kind is not known, or its tables are not in ascending order")
-            : new RangeLoss(kind, nodes, [.. tables])
-            {
-                Reporter = reader.ReadNode(),
-                Store = new LostStore(reader.ReadInt64(), reader.ReadInt64(), reader.ReadInt64()),
-            };
+            : new RangeLoss(kind, nodes, [.. tables]) { Reporter = reader.ReadNode() };
     }
 
     private void Write(IBufferWriter<byte> writer)
@@ -103,8 +93,5 @@ public sealed record RangeLoss(LossKind Kind, ImmutableSortedSet<NodeId> Nodes, 
         }
 
         writer.WriteNode(Reporter);
-        writer.WriteInt64(Store.Created);
-        writer.WriteInt64(Store.Start);
-        writer.WriteInt64(Store.Count);
     }
 }

@@ -244,7 +244,8 @@ internal sealed class MemberRestore : IAsyncDisposable
             SetState();
         }
 
-        var hasAll = back.Committed is { } committed && _state.Applied >= committed && !_member.NeedsRows;
+        var hasAll = back.Committed is { } committed && _state.Applied >= committed && !_member.NeedsRows
+            && !_parts.GroupTables.IsRecordedAsLost(_member.Group, _parts.Self);
         if (back.LossOfMajority == GroupLoss.None || hasAll)
         {
             if (isLogIdle)
