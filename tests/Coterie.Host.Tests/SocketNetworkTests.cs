@@ -210,29 +210,32 @@ public abstract class SocketNetworkTests(int loops) : IDisposable
         Assert.True(sent.AsSpan().SequenceEqual(received.ToArray()));
     }
 
-    /// <summary>A socket read returns at most 32 KiB, so without reading ahead these bytes would be delayed 32 times.</summary>
+    /// <summary>The bytes exceed the kernel's buffers, so the sender ends only if they are read while the first are delayed.</summary>
     [Fact]
     public async Task A_delay_does_not_limit_the_bandwidth()
     {
-        var address = FreeAddress.Take();
-        await using var listener = await _network.ListenAsync(address, static async connection =>
+        const int Size = 20_000_000;
+        var (address, sent) = (FreeAddress.Take(), new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
+        await using var listener = await _network.ListenAsync(address, async connection =>
         {
-            await connection.Output.WriteAsync(new byte[1 << 20]);
-            await ReadEndAsync(connection);
+            for (var left = Size; left > 0; left -= Size / 100)
+            {
+                await connection.Output.WriteAsync(new byte[Size / 100]);
+            }
+
+            sent.SetResult();
         }, default);
-        var cable = new Cable(_network, Loopback) { Delay = TimeSpan.FromMilliseconds(300) };
+        var cable = new Cable(_network, Loopback) { Delay = TimeSpan.FromHours(1) };
         await using var client = new FaultyConnection(cable, await _network.ConnectAsync(Loopback, address, default));
+        using var received = new MemoryStream();
+        var receiving = client.Input.CopyToAsync(received);
 
-        var reads = 0;
-        for (var bytes = 0L; bytes < 1 << 20; reads++)
-        {
-            var read = await client.Input.ReadAsync();
-            bytes += read.Buffer.Length;
-            client.Input.AdvanceTo(read.Buffer.End);
-        }
+        await sent.Task.WaitAsync(6 * Deadline);
 
-        Assert.InRange(reads, 1, 31);
-        client.Abort();
+        Assert.Equal(0, received.Length);
+        cable.Delay = TimeSpan.Zero;
+        await receiving.WaitAsync(6 * Deadline);
+        Assert.Equal(Size, received.Length);
     }
 
     [Fact]
