@@ -18,10 +18,11 @@ public static class ReturnedStore
     public static async Task PrepareAsync(
         OwnStore store, Horizons horizons, GroupTables raft, IStorageEngine engine, IStorageWriter writer, long incarnation)
     {
-        // A stand-in does not vote in a group that is recorded as lost, so a member that counted there has forgotten nothing.
-        var active = raft.Groups().Where(group => group.Roster.Has(horizons.Self) && raft.IsRecordedAsLost(group, horizons.Self))
+        // A stand-in does not vote in a group that is recorded as lost, so a member that counted there has forgotten nothing. A part that
+        // was split off meanwhile has no stored state here, and must get none before its parent's log creates it.
+        var active = raft.Groups().Where(group => group.Roster.Has(horizons.Self) && raft.IsRecordedAsLost(group))
             .Select(static group => (Store: new GroupStore(group.Id), group.Roster.Founders))
-            .Where(group => !group.Store.Load(engine, group.Founders, horizons.LastLoss).IsPassive)
+            .Where(group => group.Store.Exists(engine) && !group.Store.Load(engine, group.Founders, horizons.LastLoss).IsPassive)
             .Select(static group => group.Store)
             .ToList();
         await horizons.RecordDataLossAsync(incarnation);

@@ -139,6 +139,50 @@ public sealed class LostRangeTests
         Assert.Equal(Below(RowCount), script.KeysOf("r"));
     });
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_lost_group_that_is_divided_meanwhile_comes_back_with_all_rows(bool byJoin) => Run(Nodes(3), 1, LeaderBased, script =>
+    {
+        script.CreateTable("other", copies: 1, LeaderBased);
+        script.Write("r", RowCount, 4 * RowCount);
+        var volumes = script.Unmount(2);
+        script.AwaitLoss(LossKind.AllCopies);
+        if (byJoin)
+        {
+            script.Cluster.Join();
+        }
+        else
+        {
+            script.Must("ALTER KEYSPACE r WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 3}");
+        }
+
+        script.Wait(30);
+        script.Mount(volumes);
+
+        script.Cluster.AwaitServing(LossSteps.Limit);
+        Assert.Equal(Below(4 * RowCount), script.KeysOf("r"));
+    });
+
+    [Theory]
+    [InlineData(3, 0)]
+    [InlineData(3, 90)]
+    [InlineData(7, 90)]
+    public void Both_members_of_a_lost_group_vote_again_when_their_stores_are_back(int nodes, int secondsApart) =>
+        Run(Nodes(nodes), 2, LeaderBased, script =>
+        {
+            var (key, replicas) = (script.Longs("SELECT k FROM r.t")[0], ReplicasOfOneRange(script));
+            var volumes = script.Unmount(replicas);
+            script.Cluster.Simulation.RunUntil(() => script.Lost(LossKind.AllCopies).Count > 0, LossSteps.Limit);
+            script.Mount(volumes[0]);
+            script.Wait(secondsApart);
+
+            script.Mount(volumes[1]);
+
+            script.Wait(40);
+            Assert.Single(script.AskOnce($"SELECT k FROM r.t WHERE k = {key}", replicas[0]).Rows);
+        });
+
     /// <summary>Most voters are emptied, so no loss can be recorded in the first minute.</summary>
     [Theory]
     [InlineData(Leaderless, 5)]

@@ -95,10 +95,9 @@ public sealed class GroupTables(IMetadataView metadata, ReplicaMaps maps)
         static bool CanStartEmpty(RaftRoster roster) => roster.Parent is null && roster.Nodes.Length == roster.Founders;
     }
 
-    /// <summary>Whether the metadata has this member's record that the group has lost all its copies.</summary>
-    public bool IsRecordedAsLost(ReplicaGroup group, NodeId member) => metadata.Current.Losses.Any(loss =>
-        loss.Kind == LossKind.AllCopies && loss.Reporter == member
-        && TablesOf(group.Id).Exists(table => loss.Covers(table, group.Present)));
+    /// <summary>Whether the metadata has a record that the group has lost all its copies.</summary>
+    public bool IsRecordedAsLost(ReplicaGroup group) => metadata.Current.Losses.Any(loss =>
+        loss.Kind == LossKind.AllCopies && TablesOf(group.Id).Exists(table => loss.Covers(table, group.Present)));
 
     /// <summary>The group that the token belongs to.</summary>
     public GroupId? GroupOf(StorageId table, Token token)

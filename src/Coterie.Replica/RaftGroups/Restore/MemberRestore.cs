@@ -245,7 +245,7 @@ internal sealed class MemberRestore : IAsyncDisposable
         }
 
         var hasAll = back.Committed is { } committed && _state.Applied >= committed && !_member.NeedsRows
-            && !_parts.GroupTables.IsRecordedAsLost(_member.Group, _parts.Self);
+            && !_parts.GroupTables.IsRecordedAsLost(_member.Group);
         if (back.LossOfMajority == GroupLoss.None || hasAll)
         {
             if (isLogIdle)
