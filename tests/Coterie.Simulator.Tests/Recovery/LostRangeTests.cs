@@ -173,14 +173,15 @@ public sealed class LostRangeTests
         {
             var (key, replicas) = (script.Longs("SELECT k FROM r.t")[0], ReplicasOfOneRange(script));
             var volumes = script.Unmount(replicas);
-            script.Cluster.Simulation.RunUntil(() => script.Lost(LossKind.AllCopies).Count > 0, LossSteps.Limit);
+            script.AwaitLoss(LossKind.AllCopies);
             script.Mount(volumes[0]);
             script.Wait(secondsApart);
 
             script.Mount(volumes[1]);
 
             script.Wait(40);
-            Assert.Single(script.AskOnce($"SELECT k FROM r.t WHERE k = {key}", replicas[0]).Rows);
+            var answer = script.AskOnce($"SELECT k FROM r.t WHERE k = {key}", replicas[0]);
+            Assert.True(answer.Rows.Count == 1, $"{answer.Text}\n{script.Cluster.Log.Tail(60)}");
         });
 
     /// <summary>Most voters are emptied, so no loss can be recorded in the first minute.</summary>
