@@ -2,6 +2,7 @@ using Coterie.Cluster.Transport;
 using Coterie.Repair;
 using Coterie.Repair.RaftGroups;
 using Coterie.Replica;
+using Coterie.Replica.Damage;
 using Coterie.Replica.Deletes;
 using Coterie.Replica.Merkle;
 using Coterie.Replica.RaftGroups;
@@ -24,7 +25,7 @@ internal sealed class AntiEntropy : IAsyncDisposable
     private GroupSweeps? _groupSweeps;
     private BacklogWatch? _backlog;
 
-    public AntiEntropy(NodeContext node, ClusterRuntime cluster, LiveTables tables, Horizons horizons)
+    public AntiEntropy(NodeContext node, ClusterRuntime cluster, LiveTables tables, Horizons horizons, UnreadableLosses unreadable)
     {
         _node = node;
         _cluster = cluster;
@@ -44,7 +45,7 @@ internal sealed class AntiEntropy : IAsyncDisposable
         HeldSweeps = new HeldSweeps(cluster.Context, horizons.Index, node.Leaves.Survey, node.ClockSkewMax);
         var exchanges = new ExchangeHandler(horizons, Sweeps, tables, counters, node.CreateLogger<ExchangeHandler>())
         {
-            Unreadable = node.Readable.Unreadable,
+            Unreadable = unreadable,
         };
         messenger.Register(exchanges, Verb.TreeBegin, Verb.TreeBarrier, Verb.TreeEnd);
         var allClients = new ClientsFirst(node.Time, () => node.Counters.Replica.Served + node.Counters.Replica.ConsensusBatches.Value);

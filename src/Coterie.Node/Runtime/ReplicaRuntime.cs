@@ -3,6 +3,7 @@ using Coterie.Cluster.Transport;
 using Coterie.Coordinator.Contention;
 using Coterie.Replica;
 using Coterie.Replica.Completeness;
+using Coterie.Replica.Damage;
 using Coterie.Replica.Deletes;
 using Coterie.Replica.Feeds;
 using Coterie.Replica.Hints;
@@ -90,10 +91,11 @@ internal sealed class ReplicaRuntime : IAsyncDisposable
             cluster.Context,
             LostMemberships,
             () => groupTables.Groups().Where(group => groupTables.LossOf(group, deletes.WasEmptied) != GroupLoss.None));
-        Groups = RegisterGroups(groupTables, out _raftMembership);
+        var unreadable = new UnreadableLosses(cluster.Self, cluster.Metadata, node.Readable.Unreadable);
+        Groups = RegisterGroups(groupTables, unreadable, out _raftMembership);
         Reports = new StoreSurveyHandler(cluster.Metadata, Groups, deletes.LastLoss);
         cluster.Messenger.Register(Reports, Verb.StoreSurvey);
-        _losses = new LossReporter(cluster.Context, cluster.Metadata, Ranges, deletes, Groups, cluster.StoreWatch);
+        _losses = new LossReporter(cluster.Context, cluster.Metadata, Ranges, deletes, Groups, cluster.StoreWatch, unreadable);
         deletes.Exchanges.IsStandIn = () => node.Store.StandIn.IsActive;
         _ranges = new RangeCleaner(
             cluster.Metadata, deletes, paxos.Evict, node.Engine, node.Writer, node.Time, new PendingHandover(cluster.Context, node.Engine),
@@ -104,7 +106,7 @@ internal sealed class ReplicaRuntime : IAsyncDisposable
         cluster.Messenger.Register(new DiskRoomHandler(cluster.Metadata, node.Engine), Verb.DiskRoom);
         Traces = new TraceReader(new TraceLog(cluster.Self, node.Time, node.Parts.Ids, node.Parts.Traces), cluster.Metadata, cluster.Messenger, cluster.Self);
         cluster.Messenger.Register(Traces, Verb.TraceRead);
-        AntiEntropy = new AntiEntropy(node, cluster, _tables, deletes);
+        AntiEntropy = new AntiEntropy(node, cluster, _tables, deletes, unreadable);
     }
 
     /// <summary>This node's state for purging tombstones safely, and its record of lost data.</summary>
@@ -271,7 +273,7 @@ internal sealed class ReplicaRuntime : IAsyncDisposable
         return batches;
     }
 
-    private GroupMembers RegisterGroups(GroupTables groupTables, out RaftMembershipSync raftMembership)
+    private GroupMembers RegisterGroups(GroupTables groupTables, UnreadableLosses unreadable, out RaftMembershipSync raftMembership)
     {
         var parts = new GroupParts
         {
@@ -302,6 +304,8 @@ internal sealed class ReplicaRuntime : IAsyncDisposable
         var restores = new RestoreHandler(members, groupTables, MemberStates, _node.Engine, counters, _node.CreateLogger<RestoreHandler>())
         {
             Steps = _node.Options.Steps,
+            Readable = _node.Readable,
+            Unreadable = unreadable,
         };
         _cluster.Messenger.Register(restores, Verb.GroupRows, Verb.GroupTerm);
         var memberships = new MembershipsHandler(_cluster.Metadata, _node.Engine, _node.CreateLogger<MembershipsHandler>());

@@ -1,6 +1,5 @@
 using Coterie.Cluster.Ring;
 using Coterie.Cluster.Transport;
-using Coterie.Model.Keys;
 using Coterie.Model.Messages;
 using Coterie.Model.Metadata.Losses;
 using Coterie.Model.Wire;
@@ -15,7 +14,7 @@ public sealed class ExchangeHandler(
     Horizons horizons, Sweeps sweeps, LiveTables tables, MerkleCounters counters, ILogger<ExchangeHandler> logger) : IRequestHandler
 {
     /// <summary>The rows that cannot be read, and that exchanges leave out.</summary>
-    public UnreadableRanges? Unreadable { get; init; }
+    public UnreadableLosses? Unreadable { get; init; }
 
     public void Handle(in Request request)
     {
@@ -90,16 +89,16 @@ public sealed class ExchangeHandler(
             exchange.Table, group, exchange.Peer, exchange.Begun, exchange.Cuts, exchange.Horizon, epoch, exchange.IsEarly,
             exchange.PeerDoubts, isDriver);
         var isSwept = await sweeps.IsSweptAsync(exchange.Table, group, state.Deletes.Horizon, state.ResetAt);
-        var isDamaged = Unreadable is { IsEmpty: false }
-            && group.Ranges.Any(span => Unreadable.Overlap(KeyRange.OfTokens(exchange.Table, span.Start, span.End)));
+        var (isDamaged, isOnlyCopy) = (Unreadable?.Affect(exchange.Table, group) == true, group.Present is [var only] && only == horizons.Self);
 
-        // If the peer cannot be told that rows are left out, the exchange must not count for its move.
-        var mayTell = tables.FormatLevel >= RangeLoss.Since;
+        // Rows may be left out of a move if the peer can be told to get them from the other replicas, or their loss is accepted.
+        var isTold = isDamaged && !isOnlyCopy && tables.FormatLevel >= RangeLoss.Since;
         var isTooSoon = horizons.Exchanges.IsTooSoon(exchange.Table, group, exchange.Peer, isDriver)
-            || (isDamaged && !mayTell && group.Receiving.Contains(exchange.Peer));
+            || (isDamaged && !isTold && group.Receiving.Contains(exchange.Peer)
+                && (!isOnlyCopy || Unreadable!.HoldBack(exchange.Table, group)));
         return new ExchangeReply(isSwept, state.Deletes.IsIncomplete, isTooSoon, state.Deletes.Cuts, state.Deletes.Horizon)
         {
-            Doubts = state.DoubtsOf(horizons.Self) | (isDamaged && mayTell ? CopyDoubts.Damaged : CopyDoubts.None)
+            Doubts = state.DoubtsOf(horizons.Self) | (isTold ? CopyDoubts.Damaged : CopyDoubts.None)
                 | (horizons.Exchanges.IsStandIn() ? CopyDoubts.StandIn : CopyDoubts.None),
         }.ToBytes();
     }

@@ -36,7 +36,8 @@ internal sealed class GroupMember : IAsyncDisposable
     {
         (_messages, _wakeUp, _divided) = (messages, wakeUp, divided);
         var store = new GroupStore(group.Id);
-        var stored = store.Load(parts.Engine, group.Roster.Founders, parts.LastLoss, parts.LostMemberships.Excludes(group));
+        var alone = group is { Roster.IsMoving: false, Present.Length: 1 } ? Membership.Only(group.Roster.MemberIdOf(parts.Self)) : null;
+        var stored = store.Load(parts.Engine, group.Roster.Founders, parts.LastLoss, parts.LostMemberships.Excludes(group), alone);
         var core = new RaftCore(group.Roster.MemberIdOf(parts.Self), stored.State, stored.Log, parts.Options.Raft, new Random(parts.Random.Next()))
         {
             IsPassive = stored.IsPassive,

@@ -59,6 +59,9 @@ public sealed class GroupMembers : ILeaderView, IAsyncDisposable
 
     public IReadOnlyList<GroupStatus> Status() => [.. _members.OrderBy(static one => one.Key).Select(static one => one.Value.Status)];
 
+    /// <summary>Whether a member could not start because its log is damaged. Its rows may still be the only copy.</summary>
+    public bool HasUnreadableLog { get; private set; }
+
     public NodeId? LeaderOf(GroupId group) => Find(group)?.Leader;
 
     public bool IsLeaving(GroupId group) => Find(group)?.IsLeaving ?? false;
@@ -312,6 +315,7 @@ public sealed class GroupMembers : ILeaderView, IAsyncDisposable
         catch (StorageCorruptException damage)
         {
             // The rest of the store is still served, and may be the only copy of its rows.
+            HasUnreadableLog = true;
             GroupLog.LogDamaged(_parts.Logger, group.Id, damage.Message);
             _parts.States.Set(group.Id, RangeState.Recovering);
         }

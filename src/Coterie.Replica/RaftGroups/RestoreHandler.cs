@@ -3,6 +3,7 @@ using System.Buffers.Binary;
 using Coterie.Cluster.Transport;
 using Coterie.Model.Messages;
 using Coterie.Model.Wire;
+using Coterie.Replica.Damage;
 using Coterie.Replica.RaftGroups.Parts;
 using Coterie.Replica.Tables;
 using Coterie.Storage;
@@ -16,6 +17,11 @@ public sealed class RestoreHandler(
     ILogger<RestoreHandler> logger) : IRequestHandler
 {
     public StepSizes Steps { get; init; } = StepSizes.Default;
+
+    /// <summary>The store without its unreadable rows. Only a group's only copy is read through it.</summary>
+    public required IStorageEngine Readable { get; init; }
+
+    public required UnreadableLosses Unreadable { get; init; }
 
     public void Handle(in Request request)
     {
@@ -68,7 +74,15 @@ public sealed class RestoreHandler(
         byte[]? next;
         try
         {
-            next = ReadPage(asked, entries);
+            var alone = members.Find(asked.Group)?.Status.Group is { Present.Length: 1 } group ? group : null;
+            next = ReadPage(alone is null ? engine : Readable, asked, entries);
+
+            // All tables are asked, so that the operator sees their losses together.
+            if (alone is not null && tables.TablesOf(asked.Group).FindAll(table => Unreadable.HoldBack(table, alone)).Count > 0)
+            {
+                reply.Send(ReplyStatus.Failed, []);
+                return;
+            }
         }
         catch (Exception exception)
         {
@@ -100,7 +114,7 @@ public sealed class RestoreHandler(
             ? members.Find(asked.Group)?.Source.StampIfApplied(asked.Least) : null;
 
     /// <summary>Reads a page of rows. Returns the key to continue from, or null after the last page.</summary>
-    private byte[]? ReadPage(in RowsRequest asked, ArrayBufferWriter<byte> entries)
+    private byte[]? ReadPage(IStorageEngine store, in RowsRequest asked, ArrayBufferWriter<byte> entries)
     {
         foreach (var range in tables.ScopeOf(asked.Group).Ranges)
         {
@@ -110,7 +124,7 @@ public sealed class RestoreHandler(
             }
 
             var lower = asked.From.AsSpan().SequenceCompareTo(range.Lower) > 0 ? asked.From : range.Lower;
-            using var cursor = engine.Scan(StorageArea.Data, lower, range.Upper, reverse: false);
+            using var cursor = store.Scan(StorageArea.Data, lower, range.Upper, reverse: false);
             while (cursor.MoveNext())
             {
                 if (entries.WrittenCount >= Steps.CopiedBytes)

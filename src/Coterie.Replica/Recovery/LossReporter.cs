@@ -7,6 +7,7 @@ using Coterie.Model.Metadata.Losses;
 using Coterie.Model.Metadata.Ring;
 using Coterie.Model.Threading;
 using Coterie.Replica.Completeness;
+using Coterie.Replica.Damage;
 using Coterie.Replica.Deletes;
 using Coterie.Replica.RaftGroups;
 using Coterie.Replica.Stores;
@@ -19,14 +20,15 @@ namespace Coterie.Replica.Recovery;
 /// round starts from the present states, so it needs no memory. See docs/decisions/0056-lost-ranges.md.
 /// </summary>
 public sealed class LossReporter(
-    ClusterContext cluster, MetadataService log, RangeStates ranges, Horizons horizons, GroupMembers members, OldStoreWatch store)
-    : BackgroundLoop
+    ClusterContext cluster, MetadataService log, RangeStates ranges, Horizons horizons, GroupMembers members, OldStoreWatch store,
+    UnreadableLosses unreadable) : BackgroundLoop
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(250);
 
     public override ValueTask DisposeAsync()
     {
         log.Changed -= OnMetadata;
+        unreadable.Found -= Signal;
         return base.DisposeAsync();
     }
 
@@ -34,6 +36,8 @@ public sealed class LossReporter(
     {
         log.Changed -= OnMetadata;
         log.Changed += OnMetadata;
+        unreadable.Found -= Signal;
+        unreadable.Found += Signal;
         while (!Stopping.IsCancellationRequested)
         {
             await WaitAsync(await TryReportAsync() ? null : Interval);
@@ -61,6 +65,7 @@ public sealed class LossReporter(
 
         var (held, entries) = (ranges.Held(), horizons.Index.Members());
         var round = new LossRound(metadata, cluster.Self);
+        round.Added.AddRange(unreadable.Unrecorded(metadata));
         try
         {
             // This comes first, because the lost store must not return once its ranges have gone on without it.

@@ -68,6 +68,12 @@ public sealed class MajorityRecovery(ClusterContext cluster, IMetadataChanger ch
                 + "Start them, or name them too if they will not come back";
         }
 
+        if (plan.Unreadable is [_, ..] damaged)
+        {
+            return $"a Raft log of {Labels(damaged)} is damaged, and a takeover would erase the rows that belong to it. "
+                + "To go on without them, stop that node, move its store away, and start it";
+        }
+
         var problem = plan.Removal.Gone.IsEmpty || datacenter is not null ? null : plan.Removal.Problem(cluster.Metadata.Current);
         return problem is not null && plan.Report() is { Groups: > 0, LacksVoters: false }
             ? $"{problem}. Or start them with empty disks. Either way, then run take-over without names to restart the Raft groups"

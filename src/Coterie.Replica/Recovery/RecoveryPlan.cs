@@ -44,6 +44,9 @@ internal sealed class RecoveryPlan
     /// <summary>The members that should have reported, but did not.</summary>
     public IReadOnlyList<NodeId> Silent { get; }
 
+    /// <summary>The members with a damaged Raft log, if any group is to restart. They would erase their rows of such a group.</summary>
+    public IReadOnlyList<NodeId> Unreadable => [.. _reports.Keys.Where(node => !_sources.IsEmpty && _reports[node].HasUnreadableLog)];
+
     /// <summary>The members for which <see cref="Restart"/> must wait: silent, starting, without votes or at another epoch.</summary>
     public IReadOnlyList<NodeId> Awaited =>
         [.. Silent, .. _reports.Keys.Where(node => _reports[node].LostAt is null || _reports[node].Epoch != _metadata.Epoch)];

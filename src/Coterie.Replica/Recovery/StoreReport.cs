@@ -15,6 +15,9 @@ public sealed record StoreReport(Epoch Epoch, Epoch? LostAt, long Incarnation, I
 {
     private const long Unrecorded = -1;
 
+    /// <inheritdoc cref="GroupMembers.HasUnreadableLog"/>
+    public bool HasUnreadableLog { get; init; }
+
     /// <exception cref="MalformedDataException">The bytes are not a report.</exception>
     public static StoreReport Read(ReadOnlySpan<byte> body)
     {
@@ -32,8 +35,12 @@ public sealed record StoreReport(Epoch Epoch, Epoch? LostAt, long Incarnation, I
                 reader.ReadBoolean("needs rows"));
         }
 
+        var hasUnreadableLog = reader.Remaining > 0 && reader.ReadBoolean("has an unreadable log");
         reader.ExpectEnd("a report of a store");
-        return new StoreReport(new Epoch(epoch), lostAt == Unrecorded ? null : new Epoch(lostAt), incarnation, [.. copies]);
+        return new StoreReport(new Epoch(epoch), lostAt == Unrecorded ? null : new Epoch(lostAt), incarnation, [.. copies])
+        {
+            HasUnreadableLog = hasUnreadableLog,
+        };
     }
 
     public void Write(IBufferWriter<byte> destination)
@@ -51,6 +58,12 @@ public sealed record StoreReport(Epoch Epoch, Epoch? LostAt, long Incarnation, I
             destination.WriteBlock(copy.Membership.Encode());
             destination.WriteBoolean(copy.IsPassive);
             destination.WriteBoolean(copy.NeedsRows);
+        }
+
+        // Version 0.13.0 refuses a report with this byte, and so does not take over either.
+        if (HasUnreadableLog)
+        {
+            destination.WriteBoolean(true);
         }
     }
 }

@@ -37,6 +37,7 @@ public sealed class StoreSurveyHandler(MetadataService metadata, GroupMembers me
         }
 
         var (epoch, copies) = members.Copies();
-        request.Reply.Send(ReplyStatus.Ok, new StoreReport(epoch, metadata.VotesLostAt, lastLoss, copies).ToBytes());
+        var report = new StoreReport(epoch, metadata.VotesLostAt, lastLoss, copies) { HasUnreadableLog = members.HasUnreadableLog };
+        request.Reply.Send(ReplyStatus.Ok, report.ToBytes());
     }
 }

@@ -41,14 +41,16 @@ public sealed class LostVolumeTests : IDisposable
         Assert.Empty(Directory.EnumerateDirectories(nodes[2].DataDirectory, "store.old-*"));
     }
 
-    [Fact]
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
     [Integration]
-    public async Task The_only_member_of_a_Raft_group_keeps_its_damaged_store_also_when_a_compaction_meets_the_damage()
+    public async Task The_only_copy_stays_in_service_through_a_failed_compaction_until_its_rows_are_copied(bool isLeaderBased)
     {
         var nodes = NodeConfiguration.Cluster(_directory.Path, 3);
         await using var first = nodes[0].Start();
         await using var second = nodes[1].Start();
-        var writes = await FillAndStopAsync(nodes[2], kind: " AND consistency = 'global'");
+        var writes = await FillAndStopAsync(nodes[2], isLeaderBased ? " AND consistency = 'global'" : "");
 
         // A table file's properties name its column family.
         var table = Directory.GetFiles(nodes[2].StoreDirectory, "*.sst")
@@ -66,6 +68,14 @@ public sealed class LostVolumeTests : IDisposable
         await Until.TrueAsync("most rows are served", async () => await CountAsync(client, writes.Count) > writes.Count * 0.9);
         await writes.WriteAsync(30, 10, ConsistencyLevel.Quorum);
         Assert.Empty(Directory.EnumerateDirectories(nodes[2].DataDirectory, "store.corrupt-*"));
+
+        await client.AskAsync("ALTER KEYSPACE shop WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 3}");
+        await ExpectStatusAsync(nodes[0], "Acknowledged writes to shop.cart may be missing");
+        var accepted = await CoterieCommand.RunAsync("accept-loss", "--only-warnings", "--yes", "--contact", $"{nodes[0].Admin}");
+        Assert.Equal(0, accepted.ExitCode);
+        await damaged.LineAsync("It was set aside as ");
+        var missing = writes.Count - (await client.EventuallyAsync(Scan, ConsistencyLevel.Quorum)).Rows.Count;
+        Assert.InRange(missing, 1, writes.Count / 10);
     }
 
     /// <summary>Starts the node, fills a table with one copy, and stops the node.</summary>

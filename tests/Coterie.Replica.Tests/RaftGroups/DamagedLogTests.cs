@@ -22,6 +22,42 @@ public sealed class DamagedLogTests : IDisposable
     public void Dispose() => Directory.Delete(_root, recursive: true);
 
     [Fact]
+    public async Task Only_a_sole_member_starts_after_a_bad_block_and_stores_that_start()
+    {
+        var (path, random) = (Path.Combine(_root, "flushed"), new Random(1));
+        await using (var engine = Open(path))
+        {
+            var entries = Enumerable.Range(1, 500).Select(index => new RaftEntry(
+                new LogPosition(index, 1),
+                RaftEntryKind.Command,
+                GroupCommand.Encode(ReplicaFixture.Mutation("key", (TestData.RowKey(1), TestData.Value(1, random.GetHexString(500)))), index, FrozenSet<ColumnId>.Empty)));
+            await AppendAsync(engine, new GroupStore(Group), new RaftWrite(new HardState(1, 0), [.. entries]));
+        }
+
+        var file = new DirectoryInfo(path).EnumerateFiles("*.sst").MaxBy(static one => one.Length)!.FullName;
+        var bytes = File.ReadAllBytes(file);
+        bytes[bytes.Length / 2] ^= 0x10;
+        File.WriteAllBytes(file, bytes);
+        await using var damaged = Open(path);
+        var store = new GroupStore(Group);
+        Assert.Throws<StorageCorruptException>(() => store.Load(damaged, founders: 1, lastLoss: 0));
+
+        var log = store.Load(damaged, founders: 1, lastLoss: 0, alone: Membership.Only(0)).Log;
+        await AppendAsync(damaged, store, new RaftWrite(new HardState(2, 0), []));
+
+        Assert.InRange(log.Before.Index, 200, 300);
+        Assert.Equal(500, log.LastIndex);
+        Assert.Equal(log.Before, new GroupStore(Group).Load(damaged, founders: 1, lastLoss: 0).Log.Before);
+
+        static async Task AppendAsync(RocksEngine engine, GroupStore store, RaftWrite write)
+        {
+            var batch = new StorageBatch();
+            store.Append(batch, write);
+            await engine.CommitAsync(batch);
+        }
+    }
+
+    [Fact]
     public async Task A_flipped_bit_is_refused_with_the_file_name_or_loses_nothing()
     {
         var (image, log, intact) = await KilledAsync();

@@ -2,6 +2,7 @@ using Coterie.Model.Keys;
 using Coterie.Model.Metadata.Losses;
 using Coterie.Simulator.Client;
 using Coterie.Simulator.Cluster;
+using Coterie.Simulator.Runs;
 using Coterie.Simulator.Tests.Runs;
 using Coterie.Storage;
 using static Coterie.Simulator.Tests.Recovery.DiskSteps;
@@ -14,6 +15,14 @@ namespace Coterie.Simulator.Tests.Recovery;
 /// <summary>A damaged store keeps serving until the other replicas of each range are complete and have its readable rows.</summary>
 public sealed class DamagedStoreTests
 {
+    private const string ThreeCopies = "ALTER KEYSPACE r WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 3}";
+
+    /// <summary>New members of a Raft group would otherwise get all rows from its log.</summary>
+    private static readonly SimulatedClusterOptions ShortLogs = Nodes(3) with
+    {
+        Configure = static node => Hurried.Members(node) with { Groups = node.Groups with { LogBytesMax = 256 } },
+    };
+
     /// <summary>Without hints and background comparisons, only the damaged node can hand its rows over.</summary>
     private static readonly SimulatedClusterOptions Unrepaired = Nodes(3) with
     {
@@ -49,18 +58,75 @@ public sealed class DamagedStoreTests
             Assert.InRange(Readable(script, RowCount), RowCount - 1, RowCount);
         });
 
+    [Theory]
+    [InlineData(Leaderless)]
+    [InlineData(LeaderBased)]
+    public void The_only_copy_is_handed_over_without_its_unreadable_rows_once_that_is_accepted(string kind) =>
+        Run(ShortLogs, 1, kind, static script =>
+        {
+            var node = script.Cluster.Nodes[0];
+            Rot(node);
+            script.Must(ThreeCopies);
+            script.AwaitLoss(LossKind.Quorum);
+            ExpectKept(script, node, "the only copy");
+            Assert.NotEqual(CqlOutcome.Ok, script.AskOnce("SELECT k FROM r.t", 1).Outcome);
+
+            script.Cluster.AcceptLosses(LossKind.Quorum);
+
+            ExpectRefilled(script, node);
+            Assert.Equal(RowCount - 1, script.KeysOf("r").Count);
+        });
+
+    [Theory]
+    [InlineData(Leaderless)]
+    [InlineData(LeaderBased)]
+    public void Emptying_the_damaged_table_lets_the_move_go_on(string kind) => Run(ShortLogs, 1, kind, static script =>
+    {
+        Rot(script.Cluster.Nodes[0]);
+        script.Must(ThreeCopies);
+        script.AwaitLoss(LossKind.Quorum);
+
+        script.Must("TRUNCATE r.t");
+
+        script.Await(() => script.Cluster.Nodes[0].StoresSetAside.Count > 0);
+    });
+
     [Fact]
-    public void More_copies_let_the_only_one_be_replaced_and_the_loss_is_reported() => Run(Nodes(3), 1, Leaderless, static script =>
+    public void The_only_member_of_a_group_goes_on_after_the_damage_in_its_log() => Run(Nodes(3), 1, LeaderBased, static script =>
     {
         var node = script.Cluster.Nodes[0];
-        Rot(node);
-        script.Must("ALTER KEYSPACE r WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 3}");
-        script.AwaitLoss(LossKind.Quorum);
-        script.Cluster.AwaitServing(LossSteps.Limit);
-        ExpectKept(script, node, "not accepted");
-        script.Cluster.AcceptLosses(LossKind.Quorum);
+        Rot(node, StorageArea.Raft, isFound: false);
+        node.Kill();
+        node.Start();
+        Assert.Equal(Below(RowCount), script.KeysOf("r"));
+        script.Write("r", RowCount, 2 * RowCount);
+
+        script.Must(ThreeCopies);
+        script.Await(() => script.Cluster.Newest.Ring.Leaders?.Groups.Values.Any(static roster => roster.IsMoving) == true);
+        node.Kill();
+        node.Start();
+        node.BadBlock!.Find();
+
         ExpectRefilled(script, node);
-        Assert.Equal(RowCount - 1, script.KeysOf("r").Count);
+        Assert.Equal(Below(2 * RowCount), script.KeysOf("r"));
+    });
+
+    [Fact]
+    public void A_takeover_does_not_erase_rows_whose_log_cannot_be_read() => Run(Nodes(3), 1, LeaderBased, static script =>
+    {
+        var node = script.Cluster.Nodes[0];
+        var rows = KeysIn(node, StorageArea.Data).Count;
+        node.Damage(StorageArea.Raft, new KeyRange([], [0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF]));
+        node.Kill();
+        node.Start();
+        script.Await(() => node.IsServing);
+        script.AwaitLinks();
+
+        var (_, refusal) = script.Cluster.Simulation.Run(
+            node.Machine.Process!, () => node.Node!.Recovery!.TakeOverAsync([], isConfirmed: true), LossSteps.Limit);
+
+        Assert.Contains("would erase", refusal, StringComparison.Ordinal);
+        Assert.Equal(rows, KeysIn(node, StorageArea.Data).Count);
     });
 
     [Fact]
@@ -73,7 +139,7 @@ public sealed class DamagedStoreTests
         script.Write("r", 0, RowCount);
         Rot(script.Cluster.Nodes[0]);
 
-        script.Must("ALTER KEYSPACE r WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 3}");
+        script.Must(ThreeCopies);
 
         script.AwaitLoss(LossKind.Quorum);
     });

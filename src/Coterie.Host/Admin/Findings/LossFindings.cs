@@ -13,7 +13,8 @@ internal static class LossFindings
                 Effect = $"Some reads that need {one.Member.Name} fail",
                 Cause = $"its store is damaged, and stays in service because {one.Report.DamagedStore}",
                 Next = "Keep that store, and keep all other nodes running. It is replaced by itself once they have its rows. "
-                    + "If it has the only copy of a table, give the keyspace more copies with `ALTER KEYSPACE`.",
+                    + "A table that it names need not be damaged, but needs more copies. "
+                    + "If tables are listed as lacking writes, accept that.",
             }));
 
     private static Finding Of(ClusterSurvey survey, bool hasNoCopy, List<LossReport> losses)
@@ -35,8 +36,8 @@ internal static class LossFindings
             {
                 Kind = FindingKinds.WritesMayBeLost,
                 Effect = $"Acknowledged writes to {tables} may be missing",
-                Cause = $"a quorum of their copies was lost at once, with the data of {nodes}",
-                Next = "Keep the lost stores, and check the tables against a backup. "
+                Cause = $"a quorum of their copies was lost or damaged at once, with the data of {nodes}",
+                Next = "Keep those stores, and check the tables against a backup. "
                     + "Then dismiss this: `coterie accept-loss --only-warnings`.",
             };
     }

@@ -17,6 +17,9 @@ internal sealed class MemberRestore : IAsyncDisposable
     /// <summary>The ticks to wait before retrying a failed fetch, or asking unresponsive members again.</summary>
     private const int PauseTicks = 10;
 
+    /// <summary>After this many failed fetches in a row, the pause is ten times as long. The source may wait for an operator.</summary>
+    private const int QuickRetriesMax = 60;
+
     private readonly MemberContext _member;
     private readonly GroupParts _parts;
     private readonly GroupStore _store;
@@ -36,6 +39,7 @@ internal sealed class MemberRestore : IAsyncDisposable
     private int _ticksToAsk;
     private int _sources;
     private int _timeouts;
+    private int _failures;
     private Task _fetching = Task.CompletedTask;
     private Task _asking = Task.CompletedTask;
     private Task _ending = Task.CompletedTask;
@@ -209,7 +213,7 @@ internal sealed class MemberRestore : IAsyncDisposable
                 return;
             }
 
-            (_member.NeedsRows, _position) = (false, null);
+            (_member.NeedsRows, _position, _failures) = (false, null, 0);
             SetState();
             GroupLog.Fetched(_parts.Logger, _group);
             _state.Restored(position, stamp);
@@ -222,7 +226,7 @@ internal sealed class MemberRestore : IAsyncDisposable
     {
         if (_position == position)
         {
-            _ticksToFetch = PauseTicks;
+            _ticksToFetch = ++_failures > QuickRetriesMax ? 10 * PauseTicks : PauseTicks;
             if (position is not null)
             {
                 _position = null;

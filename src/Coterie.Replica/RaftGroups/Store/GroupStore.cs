@@ -32,6 +32,9 @@ internal sealed class GroupStore(GroupId group)
     private Membership? _first;
     private bool _hasMembership;
 
+    // The start of a log whose earlier entries cannot be read. It is stored with the next write.
+    private (LogPosition Before, Membership Membership, long Stamp)? _skipped;
+
     private delegate T Reading<out T>(ReadOnlySpan<byte> value);
 
     public GroupId Group => group;
@@ -104,9 +107,65 @@ internal sealed class GroupStore(GroupId group)
     /// <param name="founders">The number of members that the group started with.</param>
     /// <param name="lastLoss">The incarnation that this node took when it last lost writes; 0 if it never has.</param>
     /// <param name="isNewerThanLoss">Whether this node became a member only after that loss, and so has forgotten nothing.</param>
+    /// <param name="alone">
+    /// The membership, if this node is the only member. It has then applied every entry that was acknowledged, apart from the latest ones
+    /// after a power cut. So its log can start after entries that cannot be read.
+    /// </param>
     /// <exception cref="MalformedDataException">A record is corrupt; the message names it.</exception>
-    public StoredGroup Load(IStorageEngine engine, int founders, long lastLoss, bool isNewerThanLoss = false)
+    /// <exception cref="StorageCorruptException">Records that are needed cannot be read.</exception>
+    public StoredGroup Load(IStorageEngine engine, int founders, long lastLoss, bool isNewerThanLoss = false, Membership? alone = null)
     {
+        try
+        {
+            return Load(engine, founders, lastLoss, isNewerThanLoss, firstRead: 0, alone);
+        }
+        catch (StorageCorruptException)
+        {
+            if (FirstReadableEntry(engine) is not { } first)
+            {
+                throw;
+            }
+
+            return Load(engine, founders, lastLoss, isNewerThanLoss, first, alone);
+        }
+    }
+
+    /// <summary>The index from which all entries can be read; null if the last one cannot.</summary>
+    private long? FirstReadableEntry(IStorageEngine engine)
+    {
+        long? first = null;
+        try
+        {
+            using var cursor = engine.Scan(StorageArea.Raft, EntryKey(0), Key(EntryKind + 1), reverse: true);
+            while (cursor.MoveNext())
+            {
+                first = BinaryPrimitives.ReadInt64BigEndian(cursor.Key[(GroupBytes + 1)..]);
+            }
+        }
+        catch (StorageCorruptException)
+        {
+            // The damage is just before the last entry that was read.
+        }
+
+        return first;
+    }
+
+    /// <summary>The group's records in the order of their keys, without the entries before an index.</summary>
+    private IEnumerable<IStorageCursor> Records(IStorageEngine engine, long firstRead)
+    {
+        foreach (var (lower, upper) in new[] { (Key(StateKind), EntryKey(0)), (EntryKey(firstRead), Key(byte.MaxValue)) })
+        {
+            using var cursor = engine.Scan(StorageArea.Raft, lower, upper, reverse: false);
+            while (cursor.MoveNext())
+            {
+                yield return cursor;
+            }
+        }
+    }
+
+    private StoredGroup Load(IStorageEngine engine, int founders, long lastLoss, bool isNewerThanLoss, long firstRead, Membership? alone)
+    {
+        Membership? afterGap = null;
         var state = HardState.Initial;
         var before = default(LogPosition);
         var membership = _first = Membership.Of(founders);
@@ -114,8 +173,7 @@ internal sealed class GroupStore(GroupId group)
         var (countsSince, isFetching) = ((long?)null, false);
         var (applied, appliedStamp) = (0L, 0L);
         var entries = new List<RaftEntry>();
-        using var cursor = engine.Scan(StorageArea.Raft, Key(StateKind), Key(byte.MaxValue), reverse: false);
-        while (cursor.MoveNext())
+        foreach (var cursor in Records(engine, firstRead))
         {
             var key = cursor.Key;
             var value = cursor.Value;
@@ -133,6 +191,12 @@ internal sealed class GroupStore(GroupId group)
                 case EntryKind when value.Length >= EntryHeadBytes && key.Length == GroupBytes + 1 + sizeof(long):
                     var entry = ReadEntry(key, value);
                     Require(entry.Term >= 0 && entry.Term <= state.Term, key);
+                    if (entry.Index == firstRead && firstRead > before.Index + 1)
+                    {
+                        afterGap = alone ?? throw new StorageCorruptException($"Entry {firstRead - 1} of group {group} cannot be read.");
+                        before = new LogPosition(firstRead - 1, entry.Term);
+                    }
+
                     if (entry.Index > before.Index)
                     {
                         // Only entries after the log's start are loaded. Any earlier ones arrived while a snapshot was being fetched.
@@ -162,7 +226,8 @@ internal sealed class GroupStore(GroupId group)
             }
         }
 
-        var log = new RaftLog(before, membership, entries);
+        var log = new RaftLog(before, afterGap ?? membership, entries);
+        _skipped = afterGap is null ? null : (before, afterGap, stamp);
         if (applied > before.Index)
         {
             log.Include(new LogPosition(applied, entries[(int)(applied - before.Index) - 1].Term));
@@ -175,6 +240,12 @@ internal sealed class GroupStore(GroupId group)
 
     public void Append(StorageBatch batch, RaftWrite write)
     {
+        if (_skipped is var (before, membership, stamp))
+        {
+            // A later start may find further members, and must then not need the damaged entries.
+            Shorten(batch, before, membership, stamp);
+        }
+
         if (write.HardState is { } state)
         {
             Put(batch, state);
@@ -260,6 +331,8 @@ internal sealed class GroupStore(GroupId group)
         {
             return;
         }
+
+        _skipped = null;
 
         // The membership record needs format level 7, so it is omitted for a group whose membership has never changed.
         if (_hasMembership || (_first is { } first && !membership.Equals(first)))
