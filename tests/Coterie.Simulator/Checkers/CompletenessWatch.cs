@@ -94,7 +94,10 @@ public sealed class CompletenessWatch(SimulatedCluster cluster)
         // A Raft member may lag. It must have the row once it has applied its entry, and must not be complete if it never knew a leader.
         var mustHave = sample.Index is not { } index || running.Groups.Any(member => member.Group.Id == sample.Group
             && member.Group.Present.Contains(running.Id) && (member.Applied >= index || member.Term == 0));
-        if (mustHave && !Has(node, sample.Key))
+
+        // A sweep removes the rows that a deletion of their partition shadows, at any age. Such a partition has a header.
+        byte[] header = [.. sample.Key[..DataKey.PartitionLengthOf(sample.Key)], (byte)EntryKind.Header];
+        if (mustHave && !Has(node, sample.Key) && !Has(node, header))
         {
             Wrong ??= $"{node.Machine.Name} calls its range of {table.Keyspace}.{table.Name} complete at {cluster.Simulation.Now}, "
                 + $"but lacks {Convert.ToHexString(sample.Key)}, which all replicas had";
