@@ -114,7 +114,6 @@ internal sealed class MutationSender(CqlServices services)
         {
             var above = stamp.MovedAbove(stored.IsFarAhead(overwritten[i]) ? overwritten[i] : common);
             request.Mutations.Postpone(i, above.Microseconds - stamp.Microseconds);
-            services.Clock.Observe(above);
         }
 
         return true;

@@ -132,7 +132,6 @@ internal sealed class ItemWriter(ExecutionServices services, ItemTables tables, 
         if (newer is { } overtaking)
         {
             var above = stamp.MovedAbove(AmendmentOf(overtaking.Microseconds));
-            services.Clock.Observe(above);
             try
             {
                 await WriteBlindAsync(table, before with { Stored = written }, next, above, isStampedByClock: true);
