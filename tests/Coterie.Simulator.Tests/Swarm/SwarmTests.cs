@@ -6,7 +6,6 @@ namespace Coterie.Simulator.Tests.Swarm;
 
 public sealed class SwarmTests
 {
-    private const string Replacement = "metadata change: ReplaceTable";
     private const string NoData = "it stores, moves and removes no data";
 
     /// <summary>The metadata changes, table options and kinds of table that the swarm does not use, each with the reason.</summary>
@@ -23,7 +22,6 @@ public sealed class SwarmTests
         ["metadata change: ResetFloors"] = "an operator gives up the guarantee for deletes with it, after most clocks were wrong",
         ["metadata change: BreakFeeds"] = "it stands for RecordRollback below format level 12, and a past has the newest level",
         ["metadata change: SetVoter"] = "it corrects voters that crowd in one of three data centres, and the layouts spread them evenly",
-        [Replacement] = "too rare for sixty seeds, so another test looks for it among the seeds that choose backups",
         ["table option: Comment"] = NoData,
         ["table option: Extra"] = "these options are accepted and ignored",
     };
@@ -43,17 +41,6 @@ public sealed class SwarmTests
             "old store set aside", "stored data has filled a disk", "a backup was restored", "dropped table restored", "fault: downgraded",
             "several stores torn at once", Compactions.Situation,
         ]);
-
-    /// <summary>Few seeds choose backups, and their restores may fail amid the faults.</summary>
-    [Fact]
-    public void A_restore_replaces_a_table_in_one_of_twenty_seeds_with_backups() => Assert.Contains(
-        Enumerable.InfiniteSequence(1UL, 1UL).Where(static seed => new SwarmPlan(seed).HasAll([Feature.Backups])).Take(20),
-        static seed =>
-        {
-            var report = new SwarmRun().Run(seed);
-            report.ThrowIfWrong();
-            return report.Probes[Replacement] > 0;
-        });
 
     [Fact]
     [Quick]

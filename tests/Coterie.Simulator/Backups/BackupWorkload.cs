@@ -1,4 +1,5 @@
 using System.Net;
+using Coterie.Host.Backups;
 using Coterie.Simulator.Client;
 using Coterie.Simulator.Cluster;
 using Coterie.Simulator.Faults;
@@ -26,6 +27,7 @@ internal sealed class BackupWorkload
     private readonly SimulatedProcess _admin;
     private readonly long _began;
     private long _stopped;
+    private bool _hasBegunToReplace;
 
     /// <summary>Creates the tables and starts the clients.</summary>
     public BackupWorkload(SimulatedCluster cluster, BackupSchedule schedule, Replication replication, TimeSpan thinkTime, TimeSpan limit)
@@ -84,6 +86,13 @@ internal sealed class BackupWorkload
             throw new SimulationViolationException("the schedule made no complete backup, although everything was healed");
         }
 
+        // In a short run, there was no backup from which to replace a table amid the faults.
+        if (!_hasBegunToReplace && StillTableRequest() is { } request
+            && _cluster.Nodes.FirstOrDefault(static node => node.IsServing)?.Restore(request) is { Failure: { } failure })
+        {
+            report.Wrong ??= $"a table is not replaced, although everything was healed: {failure}\n{_cluster.Log.Tail(30)}";
+        }
+
         // The cluster is abandoned here, so its purges stop, perhaps in the middle of one.
         report.Wrong ??= Restore(report);
     }
@@ -111,14 +120,19 @@ internal sealed class BackupWorkload
     /// </summary>
     private void ReplaceStillTable()
     {
-        var name = Times.Complete.FindLast(one => Times.Began[one] > _began + BackedUpKeys.StillAfter.Ticks);
-        if (name is not null
+        if (StillTableRequest() is { } request
             && _cluster.Nodes[_random.Next(_cluster.Nodes.Count)] is { IsServing: true, Node.Backups: { } backups } contact)
         {
-            var request = BackupCommands.All(name) with { Tables = [BackedUpTable.Still.Name] };
+            _hasBegunToReplace = true;
             contact.Machine.Process!.Post(() => _ = backups.NewRestore(request).RunAsync(CancellationToken.None));
         }
     }
+
+    /// <summary>The request to replace that table from the newest backup. Null if no backup has all its rows yet.</summary>
+    private RestoreRequest? StillTableRequest() =>
+        Times.Complete.FindLast(one => Times.Began[one] > _began + BackedUpKeys.StillAfter.Ticks) is { } name
+            ? BackupCommands.All(name) with { Tables = [BackedUpTable.Still.Name] }
+            : null;
 
     private bool HasCompleteBackupSince(long began) => Times.Complete.Exists(name => Times.Began[name] > began);
 
