@@ -107,10 +107,9 @@ public sealed class Bootstrap(
         ThrowIfAny(BootstrapChecks.Problems(resolved, answers));
         if (BootstrapChecks.LostIdentity(answers) is { } lost)
         {
-            if (hellos.ClusterLevel() is { } level
-                && await MayResumeAsync(lost, [.. resolved.AllNodes.Union(targets).OfType<IPEndPoint>()], cancellationToken))
+            if (await MayResumeAsync(lost, [.. resolved.AllNodes.Union(targets).OfType<IPEndPoint>()], cancellationToken))
             {
-                throw new LostIdentityException(lost, level, hellos.LatestTimeline(answers));
+                throw new LostIdentityException(lost, answers.Max(static answer => answer.Hello.Level), hellos.LatestTimeline(answers));
             }
         }
         else if (answers.Find(IsMember).Address is { } member)

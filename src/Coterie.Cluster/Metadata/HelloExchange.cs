@@ -2,6 +2,7 @@ using System.Net;
 using Coterie.Cluster.Transport;
 using Coterie.Model.Formats;
 using Coterie.Model.Metadata;
+using Coterie.Model.Metadata.Losses;
 using Coterie.Model.Wire;
 using Microsoft.Extensions.Logging;
 
@@ -17,6 +18,12 @@ public sealed class HelloExchange(
     : IRequestHandler
 {
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(1);
+
+    /// <summary>
+    /// Whether this node's store stands in for a lost one. Its cluster then has the level of <see cref="RangeLoss"/>, although this node
+    /// may still be replaying the log through earlier ones.
+    /// </summary>
+    public required Func<bool> IsStandIn { get; init; }
 
     /// <summary>The peer address of a node that has connected to this one and belongs to some cluster; null if there is none.</summary>
     internal IPEndPoint? CallingMember => messenger.LatestEpoch is (var peer, { Value: > 0 }) ? messenger.AnnouncedAddressOf(peer) : null;
@@ -55,6 +62,7 @@ public sealed class HelloExchange(
             Node = hasName ? settings.Self : settings.Self with { Name = null },
             KnowsReceiver = current.Nodes.ContainsKey(asker.Id),
             MemberThere = BootstrapChecks.IdentityOf(asker, current),
+            Level = current.FormatLevel >= RangeLoss.Since ? current.FormatLevel : IsStandIn() ? RangeLoss.Since : FormatLevel.Zero,
         };
         request.Reply.Send(ReplyStatus.Ok, answer.ToBytes());
     }
@@ -84,9 +92,6 @@ public sealed class HelloExchange(
 
         byte[] Encode(NodeInfo node) => (own with { Node = node with { Id = former ?? node.Id } }).ToBytes();
     }
-
-    /// <summary>The highest format level that a connected peer's cluster has; null if no peer is connected.</summary>
-    public FormatLevel? ClusterLevel() => messenger.Peers().Select(static peer => peer.Speaks).MaxBy(static level => level?.Number);
 
     /// <summary>The latest timeline among the nodes that have answered. A recorded one goes before one that is pending.</summary>
     internal Timeline? LatestTimeline(List<(IPEndPoint Address, HelloMessage Hello)> answers) => answers

@@ -1,4 +1,5 @@
 using System.Buffers;
+using Coterie.Model.Formats;
 using Coterie.Model.Metadata;
 using Coterie.Model.Wire;
 
@@ -15,14 +16,24 @@ internal sealed record HelloMessage(
     NodeInfo Node, ClusterId ClusterId, string ClusterName, Guid InitialList, bool KnowsReceiver, NodeId? MemberThere = null, bool HasBeenMember = false) : IWritable
 {
     private const byte Version = 3;
+    private const byte VersionWithLevel = 4;
     private const int NameBytesMax = 65_536;
 
     /// <summary>In a reply: whether the sender's cluster has a member with the receiver's id, name or address.</summary>
     public bool HasPlaceForReceiver => KnowsReceiver || MemberThere is not null;
 
+    /// <summary>In a reply: a format level that the cluster has reached. Zero below level 13.</summary>
+    public FormatLevel Level { get; init; }
+
     public void Write(IBufferWriter<byte> destination)
     {
-        destination.WriteByte(Version);
+        var hasLevel = Level != FormatLevel.Zero;
+        destination.WriteByte(hasLevel ? VersionWithLevel : Version);
+        if (hasLevel)
+        {
+            destination.WriteUInt16(Level.Number);
+        }
+
         MetadataCodec.WriteNode(destination, Node);
         destination.WriteGuid(ClusterId.Value);
         destination.WriteString(ClusterName);
@@ -38,11 +49,12 @@ internal sealed record HelloMessage(
     {
         var reader = new ByteReader(source);
         var version = reader.ReadByte();
-        if (version != Version)
+        if (version is not (Version or VersionWithLevel))
         {
             throw new MalformedDataException($"hello: version {version} is not known");
         }
 
+        var level = version == VersionWithLevel ? new FormatLevel(reader.ReadUInt16()) : FormatLevel.Zero;
         var node = MetadataCodec.ReadNode(ref reader);
         var clusterId = new ClusterId(reader.ReadGuid());
         var clusterName = reader.ReadString(NameBytesMax, "cluster name");
@@ -53,6 +65,9 @@ internal sealed record HelloMessage(
         node = node with { Name = reader.ReadTrailingName() };
         reader.ExpectEnd("hello");
         return new HelloMessage(
-            node, clusterId, clusterName, initialList, knowsReceiver, member == Guid.Empty ? null : new NodeId(member), hasBeenMember);
+            node, clusterId, clusterName, initialList, knowsReceiver, member == Guid.Empty ? null : new NodeId(member), hasBeenMember)
+        {
+            Level = level,
+        };
     }
 }

@@ -10,7 +10,7 @@ public sealed class LostIdentityException(NodeId member, FormatLevel level, Time
 {
     public NodeId Member { get; } = member;
 
-    /// <summary>The cluster's format level. This node's metadata has lower ones while it replays the log.</summary>
+    /// <summary>A format level that the cluster has reached; zero below 13. This node has lower ones while it replays the log.</summary>
     public FormatLevel Level { get; } = level;
 
     public Timeline? Timeline { get; } = timeline;

@@ -220,10 +220,7 @@ public sealed class Messenger : IMessenger, IPeerLinks, IAsyncDisposable
                 link.Failures,
                 connected ? session!.Theirs.Reads : null,
                 connected && session!.Theirs.HoldsFormatLevel,
-                link.Failure)
-            {
-                Speaks = connected ? session!.Theirs.Speaks : null,
-            });
+                link.Failure));
         }
 
         return snapshots;

@@ -19,8 +19,4 @@ public sealed record PeerSnapshot(
     int FailedAttempts,
     FormatLevel? Reads = null,
     bool HoldsFormatLevel = false,
-    ConnectFailure? Failure = null)
-{
-    /// <summary>The format level of the peer's cluster at the handshake; null while not connected.</summary>
-    public FormatLevel? Speaks { get; init; }
-}
+    ConnectFailure? Failure = null);

@@ -55,7 +55,10 @@ internal sealed class ClusterRuntime : IAsyncDisposable
         Search = new MemberSearch(Identity(), Metadata, Messenger, Messenger.AnnouncedAddressOf, node.CreateLogger<MemberSearch>());
         _addresses = new AddressUpdater(
             Settings(), Metadata, Search, _names, CatchUpAsync, node.Time, node.Fail, node.CreateLogger<AddressUpdater>());
-        var hellos = new HelloExchange(Settings(), Metadata, Messenger, _names, node.CreateLogger<Bootstrap>());
+        var hellos = new HelloExchange(Settings(), Metadata, Messenger, _names, node.CreateLogger<Bootstrap>())
+        {
+            IsStandIn = () => node.Store.StandIn.IsActive,
+        };
         _bootstrap = new Bootstrap(Settings(), Metadata, hellos, Search, Formats, NewMetadataIo(), node.CreateLogger<Bootstrap>());
         _secondCluster = new SecondClusterWatch(Settings(), Metadata, CreateMessenger, node.Fail, node.CreateLogger<MemberSearch>());
         Liveness = CreateLiveness();

@@ -139,6 +139,9 @@ public sealed class MetadataFormatTests
             var read = HelloMessage.Read(Golden($"03 {NodeBytes} {bytes}", message.ToBytes()));
             Assert.Equal(node, read.Node with { Tokens = node.Tokens });
             Assert.Equal(message, read with { Node = node });
+
+            var leveled = message with { Level = new(13) };
+            Assert.Equal(leveled, HelloMessage.Read(Golden($"04 000D {NodeBytes} {bytes}", leveled.ToBytes())) with { Node = node });
         }
     }
 

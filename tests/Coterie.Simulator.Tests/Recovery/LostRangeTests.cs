@@ -2,6 +2,7 @@ using Coterie.Dynamo.Tables;
 using Coterie.Model.Metadata.Losses;
 using Coterie.Simulator.Checkers;
 using Coterie.Simulator.Client;
+using Coterie.Simulator.Cluster;
 using Coterie.Simulator.Mistakes;
 using Coterie.Simulator.Runs;
 using Coterie.Simulator.Tests.Items;
@@ -57,6 +58,34 @@ public sealed class LostRangeTests
             Assert.Equal(isPlanted, watch.Wrong is not null);
             Assert.Equal(isPlanted, script.AskOnce("SELECT k FROM r.t", 0).Outcome == CqlOutcome.Ok);
         });
+
+    /// <summary>The second node is connected to the first before that has any metadata, and reaches no other.</summary>
+    [Fact]
+    public void A_node_that_learns_its_identity_from_another_emptied_one_finds_its_loss() => Run(Nodes(5), 1, Leaderless, script =>
+    {
+        var (network, nodes) = (script.Cluster.Simulation.Network, script.Cluster.Nodes);
+        var (first, second, id) = (nodes[3], nodes[4], nodes[3].Node!.Id);
+        var others = nodes.Take(3).Select(static node => node.Machine.Address).ToList();
+        others.ForEach(other => network.CutBothWays(second.Machine.Address, other));
+        first.Kill();
+        second.Kill();
+        List<DiskCopy> volumes = [first.CopyDisk(), second.CopyDisk()];
+        first.MoveStoreAway();
+        script.Await(() => first.Node?.Id == id);
+        others.ForEach(other => network.CutBothWays(first.Machine.Address, other));
+        second.MoveStoreAway();
+        script.Wait(3);
+        network.HealAll();
+        others.ForEach(other => network.CutBothWays(second.Machine.Address, other));
+        script.Wait(15);
+        network.HealAll();
+        script.Cluster.AwaitServing(Script.Limit);
+        script.Wait(15);
+
+        Assert.NotEmpty(LostKeys(script));
+        script.Mount(volumes);
+        Assert.Equal(Below(RowCount), script.KeysOf("r"));
+    });
 
     [Theory]
     [InlineData(Leaderless, 3, 1)]
