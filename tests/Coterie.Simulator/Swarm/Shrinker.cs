@@ -19,8 +19,9 @@ public sealed partial class Shrinker(Func<Reduction, string?> run, int runsMax =
     public (Reduction Reduction, string Violation) Shrink(IReadOnlyList<Enum> traits, string violation)
     {
         var (best, check) = (Reduction.None, CheckOf(violation));
-        for (var size = Math.Max(1, traits.Count / 2); size > 0; size /= 2)
+        for (var size = Math.Max(1, traits.Count / 2); size > 0;)
         {
+            var before = best;
             foreach (var group in traits.Except(best.Without).ToList().Chunk(size))
             {
                 TryKeep(best with { Without = best.Without.AddRange(group) });
@@ -32,6 +33,9 @@ public sealed partial class Shrinker(Func<Reduction, string?> run, int runsMax =
             {
                 isShorter = TryKeep(best with { Halvings = best.Halvings + 1 });
             }
+
+            // The last round is repeated while it gains, since a trait that one schedule needed may not be needed in the next.
+            size = size == 1 && best != before ? 1 : size / 2;
         }
 
         return (best, violation);
