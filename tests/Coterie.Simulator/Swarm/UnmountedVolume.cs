@@ -24,7 +24,8 @@ internal sealed class UnmountedVolume(SimulatedCluster cluster, FaultPlan faults
     /// <exception cref="SimulationViolationException">The loss is not recorded, or does not end.</exception>
     public bool TryRun()
     {
-        Await("the cluster was not whole", () => cluster.Nodes.All(static node => node.IsWhole));
+        // A stand-in's own store does not return by itself, and that role ends only shortly after the node is whole.
+        Await("the cluster was not whole", () => cluster.Nodes.All(static one => one.IsWhole && !one.Node!.Deletes!.Exchanges.IsStandIn()));
         var metadata = cluster.Newest;
         var inUse = RangesOf(metadata, keyspace => metadata.Keyspaces.ContainsKey(keyspace.Name) && keyspace.TablesInUse.Any());
         var replicas = inUse.Count == 0 ? [] : inUse[_random.Next(inUse.Count)];
