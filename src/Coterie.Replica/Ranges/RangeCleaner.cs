@@ -75,7 +75,9 @@ public sealed class RangeCleaner(
             }
 
             await horizons.SettleAsync();
-            return true;
+
+            // A rise of the format level may have replaced the entries meanwhile with closed ones.
+            return !hasMoved || horizons.Index.Members().TrueForAll(static entry => entry.IsOpen);
         }
         catch (Exception exception) when (exception is IOException or StorageCorruptException or StorageFailedException)
         {
