@@ -28,14 +28,6 @@ public sealed record ExpiryRun : WorkloadRun
         {
             cluster.Simulation.RunFor(end > cluster.Simulation.Now ? end - cluster.Simulation.Now : TimeSpan.Zero);
             report.Wrong = workload.Check(HealLimit);
-
-            // With a small Raft window and distant replicas, the removals take longer. Each further minute must remove some.
-            for (var before = int.MaxValue; workload.Overdue > 0 && workload.Overdue < before; report.Wrong = workload.Check(HealLimit))
-            {
-                before = workload.Overdue;
-                cluster.Simulation.RunFor(TimeSpan.FromMinutes(1));
-            }
-
             (report.Succeeded, report.Failed) = (workload.Clients.Succeeded, workload.Clients.Failed);
         }
     }

@@ -33,6 +33,9 @@ internal static class SmallLimits
     /// <summary>The reads that let a far leader end abandoned batches in time. All nodes retry theirs at the same moment.</summary>
     private const int FarReads = 8;
 
+    /// <summary>The messages that let a far leader remove expired items within a run's minute. A pass sends its removals at once.</summary>
+    private const int FarRemovals = 16;
+
     private static readonly Feature[] WithItems =
         [Feature.PaxosItems, Feature.RegionalItems, Feature.EventualItems, Feature.ExpiringItems];
 
@@ -61,6 +64,7 @@ internal static class SmallLimits
             Limit.RepairSummary when isFarApart => size + FarSummaryRows,
             Limit.CopiedPage when isFarApart => size + FarCopiedRows,
             Limit.WriterQueue when isFarApart => size + FarBursts,
+            Limit.RaftWindow when isFarApart && features.Contains(Feature.ExpiringItems) => size + FarRemovals,
             Limit.RaftWindow when isFarApart && features.Contains(Feature.LeaderBatches) => size + FarReads,
             _ => size,
         };

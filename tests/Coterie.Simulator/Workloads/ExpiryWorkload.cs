@@ -30,9 +30,6 @@ internal sealed class ExpiryWorkload
 
     public DynamoClients Clients { get; }
 
-    /// <summary>How many expired items the last check has found.</summary>
-    public int Overdue { get; private set; }
-
     public void Start(TimeSpan limit)
     {
         Clients.Insist("CreateTable", ItemRequests.CreateTable(_mode, hasIndexes: false), limit, allowed: "ResourceInUseException");
@@ -46,7 +43,6 @@ internal sealed class ExpiryWorkload
     {
         var items = Clients.Insist("Scan", $"{{{ItemRequests.Named},'ConsistentRead':true}}", limit).Body["Items"]!.AsArray();
         var kept = items.ToDictionary(static item => ItemRequests.NumberOf(item!, "p"), static item => item!["moved"] is not null);
-        Overdue = kept.Count(static one => !one.Value);
         _cluster.Probes.Hit("item expired", _lastKey - kept.Count);
         return _moved.Where(key => !kept.GetValueOrDefault(key)).Select(static key => $"item {key} was removed although its time was moved on").FirstOrDefault()
             ?? kept.Where(one => !one.Value || !_perhapsMoved.Contains(one.Key))
