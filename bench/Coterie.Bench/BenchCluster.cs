@@ -13,7 +13,7 @@ namespace Coterie.Bench;
 /// <summary>A cluster of three node processes, and three more that can join it, with helpers for the benchmarks.</summary>
 internal sealed class BenchCluster : IAsyncDisposable
 {
-    private const long MemoryOfNode = 1L << 30;
+    public const long MemoryOfNode = 1L << 30;
 
     /// <summary>The fraction of a container's memory that the runtime allows the managed heap.</summary>
     private const double ShareOfHeap = 0.75;
@@ -22,14 +22,16 @@ internal sealed class BenchCluster : IAsyncDisposable
     private const int Writers = 8;
     public const string Replication = "replication = {'class': 'SimpleStrategy', 'replication_factor': 3}";
 
+    private readonly string _program;
     private readonly TemporaryDirectory _directory;
     private readonly ImmutableArray<NodeConfiguration> _nodes;
     private readonly ImmutableArray<NodeConfiguration> _joining;
     private readonly CoterieProcess?[] _processes;
     private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false }) { Timeout = TimeSpan.FromMinutes(10) };
 
-    private BenchCluster(TemporaryDirectory directory, ImmutableArray<NodeConfiguration> nodes, int members)
+    private BenchCluster(string program, TemporaryDirectory directory, ImmutableArray<NodeConfiguration> nodes, int members)
     {
+        _program = program;
         _directory = directory;
         _nodes = nodes[..members];
         _joining = nodes[members..];
@@ -52,12 +54,12 @@ internal sealed class BenchCluster : IAsyncDisposable
     public static Task<BenchCluster> StartMachinesAsync(int nodesPerMachine, params string[] settings) =>
         StartAsync(CoterieCommand.Path, 3 * nodesPerMachine, (_, _) => settings);
 
-    private static async Task<BenchCluster> StartAsync(
+    public static async Task<BenchCluster> StartAsync(
         string program, int members, Func<IReadOnlyList<NodeConfiguration>, string, string[]> settings)
     {
         Environment.SetEnvironmentVariable("DOTNET_GCHeapHardLimit", ((long)(MemoryOfNode * ShareOfHeap)).ToString("x", CultureInfo.InvariantCulture));
         var directory = new TemporaryDirectory();
-        var cluster = new BenchCluster(directory, NodeConfiguration.Growing(directory.Path, 3, members), members);
+        var cluster = new BenchCluster(program, directory, NodeConfiguration.Growing(directory.Path, 3, members), members);
         var told = settings(cluster._nodes, directory.Path);
         for (var i = 0; i < 3; i++)
         {
@@ -72,7 +74,7 @@ internal sealed class BenchCluster : IAsyncDisposable
         for (var i = 3; i < members; i++)
         {
             var first = cluster._nodes[i % 3].Peer;
-            cluster._processes[i] = cluster._nodes[i].Start([.. told, "--join", first.ToString(), $"--Beside={first}"]);
+            cluster._processes[i] = cluster._nodes[i].StartProgram(program, [.. told, "--join", first.ToString(), $"--Beside={first}"]);
         }
 
         foreach (var process in cluster._processes[3..members])
@@ -105,13 +107,18 @@ internal sealed class BenchCluster : IAsyncDisposable
         _processes[node] = null;
     }
 
-    public async Task StartNodeAsync(int node, params string[] settings) => _processes[node] = await _nodes[node].StartUpAsync(settings);
+    /// <summary>Starts a node that has ended. Completes when it serves clients.</summary>
+    public async Task StartNodeAsync(int node, params string[] settings)
+    {
+        _processes[node] = _nodes[node].StartProgram(_program, settings);
+        await _processes[node]!.LineAsync(" Up: ");
+    }
 
     /// <summary>Adds a fourth node. Completes when it serves clients.</summary>
     public async Task<JoinedNode> JoinAsync()
     {
         var watch = Stopwatch.StartNew();
-        _processes[3] = _joining[0].Start("--join", _nodes[0].Peer.ToString());
+        _processes[3] = _joining[0].StartProgram(_program, "--join", _nodes[0].Peer.ToString());
         await WaitForStepAsync("Filling");
         var begun = watch.Elapsed;
         await WaitForStepAsync("Joint");
@@ -240,7 +247,7 @@ internal sealed class BenchCluster : IAsyncDisposable
     public Task<double> MetricAsync(string name, int? node = null) =>
         NodeMetrics.SumAsync(_http, _nodes.Where((_, i) => _processes[i] is not null && (node ?? i) == i), name);
 
-    /// <summary>Waits until no node has a dirty Merkle tree leaf (one written to since it was last hashed).</summary>
+    /// <summary>Waits until every Merkle leaf has a hash.</summary>
     public async Task SettleAsync()
     {
         while (await MetricAsync("coterie_tree_leaves_dirty") > 0)
@@ -248,6 +255,12 @@ internal sealed class BenchCluster : IAsyncDisposable
             await Task.Delay(500);
         }
     }
+
+    /// <summary>The rows that the nodes have read for their Merkle trees and for comparisons.</summary>
+    public Task<double> TreeRowsReadAsync() => MetricAsync("coterie_tree_rows_read_total");
+
+    /// <summary>The bytes that the nodes have read from their disks, apart from those of compactions.</summary>
+    public long BytesRead() => _processes.OfType<CoterieProcess>().Sum(static process => ProcessFigures.BytesReadExcept(process.Id, "rocksdb:"));
 
     /// <summary>CPU seconds that the nodes have used.</summary>
     public double CpuSeconds() => _processes.Where(static process => process is not null).Sum(static process => ProcessFigures.CpuSeconds(process!.Id));

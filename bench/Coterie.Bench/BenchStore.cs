@@ -18,7 +18,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Coterie.Bench;
 
-/// <summary>A standalone store in a temporary directory: RocksDB, one table's Merkle tree leaves, and a writer that marks those leaves dirty.</summary>
+/// <summary>A standalone store in a temporary directory: RocksDB, one table's Merkle tree leaves, and a writer that keeps them current.</summary>
 internal sealed class BenchStore : IAsyncDisposable
 {
     private const int InFlight = 256;
@@ -33,6 +33,7 @@ internal sealed class BenchStore : IAsyncDisposable
         var options = new RocksOptions { Path = path ?? _directory["store"] };
         Engine = RocksEngine.Open(change?.Invoke(options) ?? options, RowMerge.Merge, NullLogger<RocksEngine>.Instance);
         Leaves = new MerkleLeaves(Engine, TimeProvider.System, new MerkleLeavesOptions(), NullLogger<MerkleLeaves>.Instance);
+        Leaves.UpkeepOf = new LiveTables(_table).UpkeepOf;
         Writer = new StorageWriter(Engine, new StorageWriterOptions(), NullLogger<StorageWriter>.Instance, Leaves);
         Writer.Start();
     }
@@ -89,7 +90,7 @@ internal sealed class BenchStore : IAsyncDisposable
     public IAsyncDisposable StartKeeper(TreeOptions options, MerkleCounters counters)
     {
         var tables = new LiveTables(_table);
-        var hasher = new LeafHasher(Engine, Writer, Leaves, tables, TimeProvider.System, counters, NullLogger<LeafHasher>.Instance);
+        var hasher = new LeafHasher(Engine, Writer, Leaves, TimeProvider.System, counters, NullLogger<LeafHasher>.Instance);
         var keeper = new MerkleTreeBuilder(
             Engine, Writer, Leaves, hasher, tables, NewHorizons(), TimeProvider.System,
             new ClientsFirst(TimeProvider.System, static () => 0), options, counters, NullLogger<MerkleTreeBuilder>.Instance);

@@ -1,7 +1,5 @@
 using System.Diagnostics;
 using System.Globalization;
-using System.Runtime.InteropServices;
-using Coterie.Processes.Fixtures;
 using Coterie.Tools.Workloads;
 
 namespace Coterie.Bench;
@@ -10,7 +8,7 @@ namespace Coterie.Bench;
 /// Measures a data set much larger than memory, with rows of 10,000 random bytes. The cost of a write must not grow, and a read must fetch
 /// little more than the row's block from each replica's disk.
 /// </summary>
-internal static partial class DiskCase
+internal static class DiskCase
 {
     private const int RowBytes = 10_000;
     private const int Parts = 8;
@@ -25,8 +23,6 @@ internal static partial class DiskCase
 
     /// <summary>Two replicas each read one block (the row and the start of the next) in whole 4 KB pages. Measured: 30 to 33 KB.</summary>
     private const long BytesReadBound = 2 * 20 * 1024;
-
-    private const int DontNeed = 4;
 
     public static async Task RunAsync(int rows)
     {
@@ -61,14 +57,11 @@ internal static partial class DiskCase
 
     private static async Task<double> BytesPerReadAsync(BenchCluster cluster, BenchClients clients, List<int> ids)
     {
-        DropPageCache(cluster);
-        var before = BytesRead();
+        PageCache.Drop(cluster);
+        var before = cluster.BytesRead();
         await MeasureAsync(
             cluster, "read at random", ids.Count, i => clients.AskAsync("SELECT v FROM k.t WHERE id = ?", WireValue.Int(ids[i])));
-        return (double)(BytesRead() - before) / ids.Count;
-
-        // Compactions continue after the last write, on RocksDB's own threads, and can read more than the requests do.
-        long BytesRead() => Enumerable.Range(0, 3).Sum(node => ProcessFigures.BytesReadExcept(cluster.ProcessId(node), "rocksdb:"));
+        return (double)(cluster.BytesRead() - before) / ids.Count;
     }
 
     private static byte[] Value(int row)
@@ -93,25 +86,4 @@ internal static partial class DiskCase
         Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{what}: {count / watch.Elapsed.TotalSeconds:F0} a second, {cost:F0} us of processor time each"));
         return cost;
     }
-
-    /// <summary>Evicts the nodes' SST files from the page cache.</summary>
-    private static void DropPageCache(BenchCluster cluster)
-    {
-        foreach (var file in Enumerable.Range(0, 3).SelectMany(node => Directory.EnumerateFiles(cluster.Node(node).StoreDirectory, "*.sst")))
-        {
-            try
-            {
-                using var handle = File.OpenHandle(file);
-                _ = Advise((int)handle.DangerousGetHandle(), 0, 0, DontNeed);
-            }
-            catch (FileNotFoundException)
-            {
-                // A compaction has removed the file meanwhile.
-            }
-        }
-    }
-
-    [LibraryImport("libc", EntryPoint = "posix_fadvise")]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
-    private static partial int Advise(int file, long offset, long length, int advice);
 }

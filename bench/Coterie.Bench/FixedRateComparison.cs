@@ -9,6 +9,8 @@ namespace Coterie.Bench;
 /// </summary>
 internal sealed class FixedRateComparison : IAsyncDisposable
 {
+    private const double BlockBytes = 4_096;
+
     // The warm-up has a high rate, so that code which runs once for each request or batch is compiled sooner. It ends when the
     // compiler takes less than this share of the time.
     private const double CompilingShareMax = 0.03;
@@ -22,38 +24,86 @@ internal sealed class FixedRateComparison : IAsyncDisposable
     /// <summary>Starts both clusters, and fills a table in each.</summary>
     public async Task StartAsync(long rows, params string[] settings)
     {
-        foreach (var program in (string[])[await Baseline.PathAsync(), CoterieCommand.Path])
+        foreach (var program in (string[])[CoterieCommand.Path, await Baseline.PathAsync()])
         {
-            _clusters.Insert(0, await BenchCluster.StartProgramAsync(program, settings));
-            _loads.Insert(0, await _clusters[0].CreateLoadAsync(rows));
+            Add(await BenchCluster.StartProgramAsync(program, settings));
+        }
+
+        await PrepareAsync(cluster => cluster.CreateLoadAsync(rows));
+    }
+
+    /// <summary>Takes over a cluster: first the one that is measured, then its baseline.</summary>
+    public BenchCluster Add(BenchCluster cluster)
+    {
+        _clusters.Add(cluster);
+        return cluster;
+    }
+
+    /// <summary>Sets the load of the following comparisons.</summary>
+    public async Task PrepareAsync(Func<BenchCluster, Task<LoadOptions>> prepare)
+    {
+        _loads.Clear();
+        foreach (var cluster in _clusters)
+        {
+            _loads.Add(await prepare(cluster));
         }
     }
 
     /// <summary>Waits until both clusters have hashed the rows that were written.</summary>
     public Task SettleAsync() => Task.WhenAll(_clusters.Select(static cluster => cluster.SettleAsync()));
 
-    /// <summary>Prints the figures of both clusters, and returns this build's as multiples of the baseline's.</summary>
+    /// <summary>Runs the prepared load in both clusters, after a warm-up.</summary>
     /// <param name="kind">The requests: write or read.</param>
     /// <param name="seconds">The length of a turn.</param>
-    public Ratios Compare(string kind, int rate, int seconds, int turns)
+    public Task<Ratios> CompareAsync(string kind, int rate, int seconds, int turns)
     {
         var workload = Enum.Parse<LoadWorkload>(kind, ignoreCase: true);
+        foreach (var (cluster, load) in _clusters.Zip(_loads))
+        {
+            WarmUp(cluster, load with { Workload = workload });
+        }
+
+        return CompareAsync(kind, turns, (_, load) => Task.FromResult(Run(load with { Workload = workload }, rate, seconds)));
+    }
+
+    /// <summary>Prints the figures of both clusters, and returns this build's as multiples of the baseline's.</summary>
+    /// <param name="turn">Runs one turn in a cluster, given its prepared load.</param>
+    public async Task<Ratios> CompareAsync(string kind, int turns, Func<BenchCluster, LoadOptions, Task<TurnReport>> turn)
+    {
         var sides = Enumerable.Range(0, _clusters.Count).ToList();
-        sides.ForEach(side => WarmUp(side, workload));
-        var rounds = Enumerable.Range(0, turns).Select(_ => sides.ConvertAll(side => Measure(side, workload, rate, seconds))).ToList();
+        var rounds = new List<List<Turn>>();
+        while (rounds.Count < turns)
+        {
+            rounds.Add([await MeasureAsync(0, turn), await MeasureAsync(1, turn)]);
+        }
 
         var costs = sides.ConvertAll(side => Cost.Sum(rounds.ConvertAll(round => round[side].Cost)));
         Cost.Print(kind, rounds.ConvertAll(static round => round.Select(static turn => turn.Cost).ToArray()));
         var (p50, p99) = (Latency("p50", static report => report.P50Ms), Latency("p99", static report => report.P99Ms));
         Latency("p99.9", static report => report.P999Ms);
+        var (rows, blocks) = (Read("rows read for Merkle trees", static turn => turn.RowsRead), Read("disk blocks", static turn => turn.BlocksRead));
         Verdict.Require($"no {kind} failed", costs.Sum(static cost => cost.Errors) == 0);
-        return new Ratios(costs[0].Microseconds() / costs[1].Microseconds(), p50, p99);
+        return new Ratios(costs[0].Microseconds() / costs[1].Microseconds(), p50, p99, rows, blocks);
 
-        double Latency(string name, Func<LoadReport, double> figure)
+        double Latency(string name, Func<TurnReport, double> figure)
         {
             var medians = Figures.PrintSpreads($"{name}, ms", sides.Select(side => rounds.ConvertAll(round => figure(round[side].Report))));
             return medians[0] / medians[1];
         }
+
+        double Read(string name, Func<Turn, double> figure)
+        {
+            var each = sides.ConvertAll(side => rounds.Sum(round => figure(round[side])) / costs[side].Requests / _clusters[side].Servers.Count);
+            Console.WriteLine($"  {each[0],7:F3} {each[1],7:F3}  {name}, on one node");
+            return each[0];
+        }
+    }
+
+    /// <summary>Sends a load's requests at a fixed rate.</summary>
+    public static TurnReport Run(LoadOptions load, int rate, int seconds)
+    {
+        var report = new LoadLoop(load with { Connections = 3, Rate = rate, Duration = TimeSpan.FromSeconds(seconds) }).Run(CancellationToken.None);
+        return new TurnReport(report.Operations, report.Errors.Values.Sum(), report.P50Ms, report.P99Ms, report.P999Ms);
     }
 
     public async ValueTask DisposeAsync()
@@ -64,26 +114,33 @@ internal sealed class FixedRateComparison : IAsyncDisposable
         }
     }
 
-    private void WarmUp(int side, LoadWorkload workload)
+    private static void WarmUp(BenchCluster cluster, LoadOptions load)
     {
         for (var turn = 0; turn < WarmUpTurnsMax; turn++)
         {
-            if (Measure(side, workload, WarmUpRate, WarmUpSeconds).Cost.CompilingShare < CompilingShareMax && turn > 0)
+            var before = cluster.Threads();
+            var report = Run(load, WarmUpRate, WarmUpSeconds);
+            if (Cost.Since(before, cluster, report.Requests, report.Errors).CompilingShare < CompilingShareMax && turn > 0)
             {
                 return;
             }
         }
     }
 
-    private Turn Measure(int side, LoadWorkload workload, int rate, int seconds)
+    private async Task<Turn> MeasureAsync(int side, Func<BenchCluster, LoadOptions, Task<TurnReport>> turn)
     {
-        var load = _loads[side] with { Workload = workload, Connections = 3, Rate = rate, Duration = TimeSpan.FromSeconds(seconds) };
-        var before = _clusters[side].Threads();
-        var report = new LoadLoop(load).Run(CancellationToken.None);
-        return new Turn(report, Cost.Since(before, _clusters[side], report.Operations, report.Errors.Values.Sum()));
+        var cluster = _clusters[side];
+        var (rows, bytes, threads) = (await cluster.TreeRowsReadAsync(), cluster.BytesRead(), cluster.Threads());
+        var report = await turn(cluster, _loads[side]);
+        var (cost, blocks) = (Cost.Since(threads, cluster, report.Requests, report.Errors), (cluster.BytesRead() - bytes) / BlockBytes);
+        return new Turn(report, cost, await cluster.TreeRowsReadAsync() - rows, blocks);
     }
 
-    internal sealed record Ratios(double Cpu, double P50, double P99);
+    /// <param name="RowsRead">The rows that one node of this build read for each request, for its Merkle trees.</param>
+    /// <param name="BlocksRead">The same for blocks from its disk, apart from compactions.</param>
+    internal sealed record Ratios(double Cpu, double P50, double P99, double RowsRead, double BlocksRead);
 
-    private sealed record Turn(LoadReport Report, Cost Cost);
+    internal sealed record TurnReport(long Requests, long Errors, double P50Ms, double P99Ms, double P999Ms);
+
+    private sealed record Turn(TurnReport Report, Cost Cost, double RowsRead, double BlocksRead);
 }

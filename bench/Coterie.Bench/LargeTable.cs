@@ -26,24 +26,33 @@ internal static class LargeTable
 
     /// <summary>Starts a cluster on a copy of the data. The copy shares the table files, so it takes neither time nor space.</summary>
     /// <param name="settings">Command-line settings for all nodes.</param>
-    public static async Task<BenchCluster> StartAsync(int rows, params string[] settings)
+    public static Task<BenchCluster> StartAsync(int rows, params string[] settings) =>
+        StartAsync(CoterieCommand.Path, rows, sharesFiles: true, settings);
+
+    /// <summary>Starts a cluster of the <see cref="Baseline"/>. Its data is built apart, since it may need an earlier format level.</summary>
+    public static async Task<BenchCluster> StartBaselineAsync(int rows, params string[] settings) =>
+        await StartAsync(await Baseline.PathAsync(), rows, sharesFiles: true, settings, $"{rows}-baseline");
+
+    /// <param name="sharesFiles">False to give each node its own table files, so that the nodes share no page cache.</param>
+    /// <param name="name">The name under which the data is kept; null for this build's.</param>
+    public static async Task<BenchCluster> StartAsync(string program, int rows, bool sharesFiles, string[] settings, string? name = null)
     {
-        var kept = Path.Combine(Path.GetTempPath(), "coterie-large-table", rows.ToString(CultureInfo.InvariantCulture));
+        var kept = Path.Combine(Path.GetTempPath(), "coterie-large-table", name ?? rows.ToString(CultureInfo.InvariantCulture));
         if (!Directory.Exists(kept))
         {
-            await BuildAsync(rows, kept);
+            await BuildAsync(program, rows, kept);
         }
 
-        return await BenchCluster.StartAsync((_, directory) =>
+        return await BenchCluster.StartAsync(program, members: 3, (_, directory) =>
         {
-            Copy(kept, directory);
+            Copy(kept, directory, sharesFiles);
             return settings;
         });
     }
 
-    private static async Task BuildAsync(int rows, string kept)
+    private static async Task BuildAsync(string program, int rows, string kept)
     {
-        await using var cluster = await BenchCluster.StartAsync();
+        await using var cluster = await BenchCluster.StartProgramAsync(program);
         await using (var client = await cluster.ConnectAsync(0))
         {
             await client.AskAsync($"CREATE KEYSPACE coterie_bench WITH {BenchCluster.Replication}");
@@ -63,7 +72,7 @@ internal static class LargeTable
         }
 
         var unfinished = $"{kept}.{Environment.ProcessId}";
-        Copy(Path.GetDirectoryName(cluster.Node(0).Directory)!, unfinished);
+        Copy(Path.GetDirectoryName(cluster.Node(0).Directory)!, unfinished, sharesFiles: true);
         Directory.Move(unfinished, kept);
 
         BenchStore StoreOf(int node) => new(cluster.Node(node).StoreDirectory);
@@ -130,13 +139,13 @@ internal static class LargeTable
         await target.CommitAsync(batch);
     }
 
-    private static void Copy(string from, string to)
+    private static void Copy(string from, string to, bool sharesFiles)
     {
         foreach (var file in Directory.EnumerateFiles(from, "*", SearchOption.AllDirectories))
         {
             var copy = Path.Combine(to, Path.GetRelativePath(from, file));
             Directory.CreateDirectory(Path.GetDirectoryName(copy)!);
-            if (Path.GetExtension(file) != ".sst" || !HardLink.TryMake(file, copy))
+            if (!sharesFiles || Path.GetExtension(file) != ".sst" || !HardLink.TryMake(file, copy))
             {
                 File.Copy(file, copy);
             }

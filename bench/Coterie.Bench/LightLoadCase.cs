@@ -24,7 +24,7 @@ internal static class LightLoadCase
         await comparison.StartAsync(Rows);
         foreach (var kind in kinds.Length > 0 ? kinds : ["write", "read"])
         {
-            var ratios = comparison.Compare(kind, Rate, seconds, turns: (SecondsMin + seconds - 1) / seconds);
+            var ratios = await comparison.CompareAsync(kind, Rate, seconds, turns: (SecondsMin + seconds - 1) / seconds);
             var what = $"of a {kind} at {Rate} a second, against the baseline";
             Verdict.AtMost($"p50 {what}", ratios.P50, P50Bound);
             Verdict.AtMost($"p99 {what}", ratios.P99, P99Bound, P99Aim);

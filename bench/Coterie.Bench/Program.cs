@@ -58,6 +58,15 @@ switch (args.FirstOrDefault())
     case "scattered":
         await ScatteredCase.RunAsync(number ?? 3_000_000, args[Math.Min(2, args.Length)..]);
         break;
+    case "upkeep":
+        await UpkeepCase.RunAsync(Math.Max(1, number ?? 15), args[Math.Min(2, args.Length)..]);
+        break;
+    case "beyond-memory":
+        await BeyondMemoryCase.RunAsync(number ?? 30_000_000);
+        break;
+    case "new-replica":
+        await NewReplicaCase.RunAsync(number ?? 2_000_000);
+        break;
     case "start":
         await StartCase.RunAsync(Math.Max(1, number ?? 11));
         break;
@@ -164,7 +173,8 @@ switch (args.FirstOrDefault())
             + "steady [SECONDS], handoff [WRITES], idle [SECONDS], conditional [SECONDS [KIND ...]], sweep [ROWS], keeper [ROWS], "
             + "anti-entropy [ROWS], expiry [ROWS [text] [away]], upload [ROWS], regions [ROWS], appends, streams [EVENTS], "
             + "compression [ROWS [random]], background [ROWS], machines [NODES], release [ROUNDS [KIND ...]], "
-            + "light [SECONDS [KIND ...]], scattered [ROWS [KIND ...]], start [STARTS], "
+            + "light [SECONDS [KIND ...]], scattered [ROWS [KIND ...]], start [STARTS], upkeep [SECONDS [KIND ...]], "
+            + "beyond-memory [ROWS], new-replica [ROWS], "
             + "count [ROWS], memory [ROWS], index [ROWS], size, values, disk [ROWS], day [MINUTES], events [MINUTES], tls [SECONDS], dynamodb [SECONDS], "
             + "test-cluster [CLUSTERS], allocation, client [ROWS], messages, connections, rest, stop, failover, carts, feed [SECONDS], serial [ROWS], overload [SECONDS]");
         return 64;

@@ -76,7 +76,7 @@ internal static class SurveyCase
         var batch = new StorageBatch();
         for (var i = 0; i < count; i++)
         {
-            Leaf.Clean(StartOf(i), (UInt128)i, 256, long.MaxValue).PutRecord(batch);
+            new LeafRecord(LeafState.Clean, new LeafSum((UInt128)i, 256, long.MaxValue, 0)).Put(batch, StartOf(i));
             if (i % 10_000 == 9_999)
             {
                 await engine.CommitAsync(batch);

@@ -27,4 +27,10 @@ internal static partial class RepairLog
 
     [LoggerMessage(3007, LogLevel.Warning, "{Member} differs from the majority of Raft group {Group}, and is refilled")]
     public static partial void Refilling(this ILogger logger, GroupId group, NodeId member);
+
+    [LoggerMessage(
+        3008,
+        LogLevel.Warning,
+        "In {Leaves} leaves of {Keyspace}.{Table}, replicas that got the same writes have different rows. Check the disk and memory of {Suspects}")]
+    public static partial void LeavesWrong(this ILogger logger, long leaves, string keyspace, string table, string suspects);
 }

@@ -462,6 +462,11 @@ public sealed class RepairService : BackgroundLoop
         var done = ExchangeFigures.Difference(figures, before);
         _parts.Counters.Ended(done, part.Failure is null);
         _parts.Counters.Compared(target.Key, part.Failure);
+        if (done.LeavesWrong > 0)
+        {
+            _parts.Logger.LeavesWrong(done.LeavesWrong, target.Table.Keyspace, target.Table.Name, string.Join(" and ", figures.Suspects));
+        }
+
         if (done.RowsSent > 0)
         {
             _parts.Logger.Repaired(target.Table.Keyspace, target.Table.Name, target.Peer, done.RowsDifferent, done.RowsSent);

@@ -3,7 +3,7 @@ namespace Coterie.Replica.Merkle;
 /// <summary>Counts a node's Merkle tree and repair work since it started. Thread-safe; read by the metrics.</summary>
 public sealed class MerkleCounters
 {
-    /// <summary>Leaves that were rehashed and became clean.</summary>
+    /// <summary>Leaves that got their hash by being read.</summary>
     public Counter LeavesHashed { get; } = new();
 
     /// <summary>Entries read to keep the Merkle trees current, and to reply to other replicas.</summary>
@@ -23,9 +23,9 @@ public sealed class MerkleCounters
     /// <summary>Merkle tree reads that met corrupt data on this node's disk.</summary>
     public Counter Corrupt { get; } = new();
 
-    /// <summary>Clean leaves that were read again to verify their hash.</summary>
+    /// <summary>Leaves that were read again to verify their hash.</summary>
     public Counter CleanLeavesRead { get; } = new();
 
-    /// <summary>Verified leaves whose hash was wrong although they were unmodified, which means a disk fault or a bug.</summary>
+    /// <summary>Clean leaves whose rows did not match their hash, which means a disk fault or a bug.</summary>
     public Counter LeavesWrong { get; } = new();
 }

@@ -20,8 +20,9 @@ internal sealed class ReplicaPair : IMetadataView, IMessenger, IAsyncDisposable
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(60);
     private static readonly NodeId LocalId = new(new Guid(1, 0, 0, new byte[8]));
     private static readonly NodeId PeerId = new(new Guid(2, 0, 0, new byte[8]));
+    private static readonly NodeId ThirdId = new(new Guid(3, 0, 0, new byte[8]));
 
-    public ReplicaPair()
+    public ReplicaPair(bool hasThird = false)
     {
         ImmutableArray<ColumnSchema> columns = [new("k", ColumnKind.PartitionKey, NativeType.Int, 0, false, default)];
         var table = new TableSchema("ks", "t", Guid.Empty, TestRows.Table, columns, TableOptions.Default);
@@ -33,6 +34,7 @@ internal sealed class ReplicaPair : IMetadataView, IMessenger, IAsyncDisposable
         };
         Local = new TestReplica(this, Time);
         Peer = new TestReplica(this, Time);
+        Third = hasThird ? new TestReplica(this, Time) : null;
     }
 
     public event Action<ClusterMetadata, ClusterMetadata>? Changed
@@ -49,6 +51,11 @@ internal sealed class ReplicaPair : IMetadataView, IMessenger, IAsyncDisposable
     public TestReplica Local { get; }
 
     public TestReplica Peer { get; }
+
+    /// <summary>A further replica, which is not one of the pair.</summary>
+    public TestReplica? Third { get; }
+
+    public bool IsThirdDown { get; set; }
 
     public ExchangeFigures Figures { get; } = new();
 
@@ -80,15 +87,20 @@ internal sealed class ReplicaPair : IMetadataView, IMessenger, IAsyncDisposable
 
     public bool IsPeer(NodeId node) => node == PeerId;
 
+    public TestReplica ReplicaOf(NodeId node) => node == PeerId ? Peer : node == ThirdId ? Third! : Local;
+
     /// <param name="cut">A mutation creation time in milliseconds. Older tombstones are compared even in recently written rows.</param>
     /// <param name="withRecent">Whether one of the replicas is new or has lost writes.</param>
-    public Task CompareAsync(bool dryRun = false, long cut = 0, bool withRecent = false)
+    /// <param name="withThird">Whether to compare with the third replica instead of the peer.</param>
+    public Task CompareAsync(bool dryRun = false, long cut = 0, bool withRecent = false, bool withThird = false)
     {
-        var group = new ReplicaGroup([LocalId, PeerId], [new TokenSpan(Token.Minimum, new Token(long.MaxValue))])
+        ImmutableArray<NodeId> nodes = Third is null ? [LocalId, PeerId] : [LocalId, PeerId, ThirdId];
+        var group = new ReplicaGroup(nodes, [new TokenSpan(Token.Minimum, new Token(long.MaxValue))])
         {
             Joining = IsPeerJoining ? [PeerId] : [],
         };
-        var topic = new ExchangeTopic(TestRows.Table, group, LocalId, PeerId, cut, Horizon: 0, Incarnations: [0, 0], withRecent, dryRun);
+        var topic = new ExchangeTopic(
+            TestRows.Table, group, LocalId, withThird ? ThirdId : PeerId, cut, Horizon: 0, Incarnations: [0, 0, 0], withRecent, dryRun);
         var requests = new ReplicaRequests(this, LocalId, TimeSpan.FromSeconds(30), Figures, CancellationToken.None);
         var clock = new ExchangeClock(() => Waited, PassAsync);
         return new Exchange(topic, requests, Figures, salt: 42, static () => Task.CompletedTask, clock).RunAsync().WaitAsync(MaxWait);
@@ -101,6 +113,7 @@ internal sealed class ReplicaPair : IMetadataView, IMessenger, IAsyncDisposable
     {
         Local.Settle();
         Peer.Settle();
+        Third?.Settle();
     }
 
     public void Send(NodeId target, Verb verb, ReadOnlySpan<byte> body, TimeSpan timeout, IReplySink sink, int slot)
@@ -113,8 +126,14 @@ internal sealed class ReplicaPair : IMetadataView, IMessenger, IAsyncDisposable
             Asked?.Invoke(verb, body.ToArray());
         }
 
+        if (target == ThirdId && IsThirdDown)
+        {
+            sink.OnReply(slot, ReplyStatus.Unreachable, []);
+            return;
+        }
+
         var channel = new Answer(this, target == PeerId, verb, sink, slot);
-        (target == PeerId ? Peer : Local).Handle(new Request(LocalId, verb, body, long.MaxValue, new ReplyTo(channel, 1)));
+        ReplicaOf(target).Handle(new Request(LocalId, verb, body, long.MaxValue, new ReplyTo(channel, 1)));
     }
 
     public void SendTo(IPEndPoint target, Verb verb, ReadOnlySpan<byte> body, TimeSpan timeout, IReplySink sink, int slot) =>
@@ -130,6 +149,7 @@ internal sealed class ReplicaPair : IMetadataView, IMessenger, IAsyncDisposable
     {
         await Local.DisposeAsync();
         await Peer.DisposeAsync();
+        await (Third?.DisposeAsync() ?? ValueTask.CompletedTask);
     }
 
     private sealed class Answer(ReplicaPair pair, bool isOfPeer, Verb verb, IReplySink sink, int slot) : IReplyChannel

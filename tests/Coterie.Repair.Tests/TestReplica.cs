@@ -36,7 +36,8 @@ internal sealed class TestReplica : IAsyncDisposable
         _writer = new StorageWriter(Engine, new StorageWriterOptions(), NullLogger<StorageWriter>.Instance, Leaves);
         _writer.Start();
         _tables = new LiveTables(metadata);
-        Hasher = new LeafHasher(Engine, _writer, Leaves, _tables, time, Counters, NullLogger<LeafHasher>.Instance);
+        Leaves.UpkeepOf = _tables.UpkeepOf;
+        Hasher = new LeafHasher(Engine, _writer, Leaves, time, Counters, NullLogger<LeafHasher>.Instance);
         _trees = new MerkleHandler(
             Engine, Leaves, Hasher, _tables, time, new ClientsFirst(time, static () => 0), Counters, NullLogger<MerkleHandler>.Instance);
         _horizons = new Horizons(
@@ -101,6 +102,21 @@ internal sealed class TestReplica : IAsyncDisposable
             _time.Advance(TimeSpan.FromMilliseconds(250));
             await Task.Yield();
         }
+    }
+
+    /// <summary>Removes a row without the leaves' knowledge, as a fault would.</summary>
+    public ValueTask LoseAsync(byte[] key)
+    {
+        var batch = new StorageBatch();
+        batch.Delete(StorageArea.Data, key);
+        return Engine.CommitAsync(batch);
+    }
+
+    /// <summary>Asks for the key's summed leaf to be verified, as the slow pass does.</summary>
+    public void AwaitCheck(byte[] key)
+    {
+        var leaf = Leaves.Survey.From(key, 1)[0];
+        Leaves.Recount(leaf, leaf.Sum, awaitsCheck: true);
     }
 
     public byte[]? Row(byte[] key)

@@ -160,6 +160,10 @@ public enum Verb : byte
     [Message(ConnectionClass.Bulk)]
     RowRecheck = 57,
 
+    /// <summary>Like <see cref="TreeHash"/>, after the ranges' summed leaves have been read anew. Since format level 13.</summary>
+    [Message(ConnectionClass.Bulk)]
+    TreeRehash = 58,
+
     /// <summary>Carries Raft messages. Acknowledged at once; Raft's own responses are sent as separate messages of this verb.</summary>
     Raft = 60,
 

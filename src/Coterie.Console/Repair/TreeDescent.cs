@@ -42,9 +42,21 @@ public sealed record TreeDescent(IReadOnlyList<TreeReport> Levels, IReadOnlyList
             : $"This is a single block of {Rows(Math.Max(leaf.Left, leaf.Right))}: "
                 + $"{leaf.Different} {(leaf.Different == 1 ? "differs" : "differ")}."
         : Last.Parts.Count == 0 ? "These two nodes share no part of this table."
-        : IsEqual ? $"The hashes match, so all {Rows(Last.Left.Rows)} are the same on both."
-        : $"{(Levels.Count == 1 ? "The whole table" : $"Step {Levels.Count - 1}")}: {Different()} of {Last.Parts.Count} parts "
-            + $"{(Different() == 1 ? "differs" : "differ")}. The equal parts can be skipped.";
+        : IsEqual ? $"The hashes match, so all {(Last.Left.Estimated ? "of about " : "")}{Rows(Last.Left.Rows)} are the same on both."
+        : $"{(Levels.Count == 1 ? "The whole table" : $"Step {Levels.Count - 1}")}: {Verdict(Last)}. The equal parts can be skipped.";
+
+    /// <summary>Says how many of a level's parts differ. A part whose hash is not known may still turn out to be equal.</summary>
+    public static string Verdict(TreeReport level)
+    {
+        var unknown = level.Parts.Count(IsUnknown);
+        var different = level.Parts.Count(static part => !part.Equal) - unknown;
+        return different == 0 && unknown > 0
+            ? $"{unknown} of {level.Parts.Count} parts cannot be compared without a step down"
+            : $"{different} of {level.Parts.Count} parts {(different == 1 ? "differs" : "differ")}"
+                + (unknown > 0 ? $", and {unknown} cannot be compared without a step down" : "");
+    }
+
+    public static bool IsUnknown(TreePartReport part) => part.Left.Hash is null || part.Right.Hash is null;
 
     /// <summary>Says how much work the hashes have saved so far; empty if the table is a single block.</summary>
     public string Saving()
@@ -62,7 +74,9 @@ public sealed record TreeDescent(IReadOnlyList<TreeReport> Levels, IReadOnlyList
         var parts = Levels.SelectMany(static level => level.Parts).ToList();
         var skipped = parts.Where(static part => part.Equal).Sum(static part => part.Left.Rows);
         var all = Math.Max(Levels[0].Left.Rows, Levels[0].Right.Rows);
-        return $"Comparing {1 + parts.Count} pairs of hashes has ruled out {Rows(skipped)} of {ClusterText.Rate(all)}."
+        var about = parts.Exists(static part => part.Left.Estimated) ? "about " : "";
+        return $"Comparing {1 + parts.Count} pairs of hashes has ruled out {about}{Rows(skipped)}"
+            + (all >= skipped ? $" of {ClusterText.Rate(all)}." : ".")
             + (Last.Leaf is { Different: > 0 } leaf
                 ? $" In this block the rows are compared, and only {leaf.Different} must be sent." : "");
     }
@@ -81,6 +95,4 @@ public sealed record TreeDescent(IReadOnlyList<TreeReport> Levels, IReadOnlyList
 
         return -1;
     }
-
-    private int Different() => Last.Parts.Count(static part => !part.Equal);
 }

@@ -97,12 +97,23 @@ public sealed record TreeHashRequest(TreeRequestHead Head, IReadOnlyList<KeyRang
 /// <param name="Hash">The sum of the entries' hashes.</param>
 /// <param name="Count">The number of entries.</param>
 /// <param name="HasRecent">Some of the entries were written a moment ago.</param>
-public readonly record struct RangeHash(bool IsKnown, UInt128 Hash, long Count, bool HasRecent)
+/// <param name="IsSummed">
+/// The hash includes writes as they arrived, so it may differ between replicas with the same entries. The count is then an estimate.
+/// </param>
+/// <param name="AwaitsCheck">The replica asks for a part of the range to be read anew on all replicas, to verify its rows.</param>
+public readonly record struct RangeHash(
+    bool IsKnown, UInt128 Hash, long Count, bool HasRecent, bool IsSummed = false, bool AwaitsCheck = false)
 {
     public bool IsEmpty => IsKnown && Count == 0;
 
     public static RangeHash Unknown => default;
+
+    /// <summary>Whether the two hashes prove that their replicas have the same entries.</summary>
+    public bool Matches(in RangeHash other) => IsKnown && other.IsKnown && Hash == other.Hash;
 }
+
+/// <summary>A summed leaf's hash, and that of its rows at the same moment. On healthy replicas, the first determines the second.</summary>
+public readonly record struct ReplacedSum(UInt128 Summed, UInt128 OfRows);
 
 /// <summary>The reply to a request for hashes.</summary>
 /// <param name="Hashes">One hash per requested range.</param>
@@ -113,18 +124,32 @@ public sealed record RangeHashes(IReadOnlyList<RangeHash> Hashes, long RowsRead)
     private const byte KnownState = 1;
     private const byte HasRecentState = 2;
 
+    // Added to a known state, from format level 13.
+    private const byte SummedFlag = 4;
+    private const byte AwaitsCheckFlag = 8;
+
+    /// <summary>The summed leaves that the request had read anew.</summary>
+    public IReadOnlyList<ReplacedSum> Replaced { get; init; } = [];
+
     public void Write(IBufferWriter<byte> destination)
     {
         destination.WriteInt64(RowsRead);
         destination.WriteVariable((uint)Hashes.Count);
         foreach (var hash in Hashes)
         {
-            destination.WriteByte(!hash.IsKnown ? UnknownState : hash.HasRecent ? HasRecentState : KnownState);
+            var flags = (hash.IsSummed ? SummedFlag : 0) | (hash.AwaitsCheck ? AwaitsCheckFlag : 0);
+            destination.WriteByte(hash.IsKnown ? (byte)((hash.HasRecent ? HasRecentState : KnownState) | flags) : UnknownState);
             if (hash.IsKnown)
             {
                 destination.WriteUInt128(hash.Hash);
                 destination.WriteInt64(hash.Count);
             }
+        }
+
+        foreach (var (summed, ofRows) in Replaced)
+        {
+            destination.WriteUInt128(summed);
+            destination.WriteUInt128(ofRows);
         }
     }
 
@@ -141,21 +166,36 @@ public sealed record RangeHashes(IReadOnlyList<RangeHash> Hashes, long RowsRead)
         var hashes = new RangeHash[ranges];
         for (var i = 0; i < ranges; i++)
         {
-            hashes[i] = reader.ReadByte() switch
-            {
-                UnknownState => RangeHash.Unknown,
-                (KnownState or HasRecentState) and var state =>
-                    new RangeHash(true, reader.ReadUInt128(), reader.ReadInt64(), state == HasRecentState),
-                var state => throw new MalformedDataException($"a range in state {state}"),
-            };
-            if (hashes[i].Count < 0)
-            {
-                throw new MalformedDataException($"a range of {hashes[i].Count} rows");
-            }
+            hashes[i] = ReadHash(ref reader);
+        }
+
+        var replaced = new List<ReplacedSum>();
+        while (reader.Remaining > 0 && replaced.Count < Limits.TreeRangesMax)
+        {
+            replaced.Add(new ReplacedSum(reader.ReadUInt128(), reader.ReadUInt128()));
         }
 
         reader.ExpectEnd("the hashes");
-        return new RangeHashes(hashes, rowsRead);
+        return new RangeHashes(hashes, rowsRead) { Replaced = replaced };
+    }
+
+    private static RangeHash ReadHash(ref ByteReader reader)
+    {
+        var flags = reader.ReadByte();
+        if (flags == UnknownState)
+        {
+            return RangeHash.Unknown;
+        }
+
+        if ((flags & ~(SummedFlag | AwaitsCheckFlag)) is not ((KnownState or HasRecentState) and var state))
+        {
+            throw new MalformedDataException($"a range in state {flags}");
+        }
+
+        var (hash, count) = (reader.ReadUInt128(), reader.ReadInt64());
+        return count >= 0
+            ? new RangeHash(true, hash, count, state == HasRecentState, (flags & SummedFlag) != 0, (flags & AwaitsCheckFlag) != 0)
+            : throw new MalformedDataException($"a range of {count} rows");
     }
 }
 

@@ -1,6 +1,6 @@
 namespace Coterie.Model.Threading;
 
-/// <summary>Supplies the events of an <see cref="EventLoop"/>: ready sockets, or batches to commit.</summary>
+/// <summary>Supplies the events of an <see cref="EventLoop"/>: ready sockets, batches to commit, or reads.</summary>
 public interface IEventSource
 {
     /// <summary>Handles the events that have occurred. One thread at a time calls it. Returns false to end the loop.</summary>
@@ -85,7 +85,7 @@ public sealed class EventLoop(IEventSource source, string name)
     }
 
     /// <summary>Queues work for the calling thread's loop. Returns false if the thread has no loop, or a slow turn is running.</summary>
-    internal static bool TryQueue(IThreadPoolWorkItem work)
+    public static bool TryQueue(IThreadPoolWorkItem work)
     {
         if (_current is not { } loop)
         {

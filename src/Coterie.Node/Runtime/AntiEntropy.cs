@@ -32,12 +32,14 @@ internal sealed class AntiEntropy : IAsyncDisposable
         _random = node.NextRandom();
         var (messenger, counters) = (cluster.Messenger, node.Counters.Trees);
         var clientsFirst = new ClientsFirst(node.Time, () => node.Counters.Replica.Served);
-        _hasher = new LeafHasher(node.Readable, node.Writer, node.Leaves, tables, node.Time, counters, node.CreateLogger<LeafHasher>());
+        node.Leaves.UpkeepOf = tables.UpkeepOf;
+        _hasher = new LeafHasher(node.Readable, node.Writer, node.Leaves, node.Time, counters, node.CreateLogger<LeafHasher>());
         var answers = new MerkleHandler(
             node.Readable, node.Leaves, _hasher, tables, node.Time, clientsFirst, counters, node.CreateLogger<MerkleHandler>(),
             node.Options.Steps);
         messenger.Register(
-            answers, Verb.TreeHash, Verb.TreeSplit, Verb.RowDigests, Verb.RowDifference, Verb.RowRecheck, Verb.RowFetch, Verb.RowScan);
+            answers, Verb.TreeHash, Verb.TreeRehash, Verb.TreeSplit, Verb.RowDigests, Verb.RowDifference, Verb.RowRecheck, Verb.RowFetch,
+            Verb.RowScan);
         var sweeper = new Sweeper(node.Readable, node.Writer, node.Leaves, horizons) { Steps = node.Options.Steps };
         _sweep = new LeafSweep(sweeper, node.Leaves, counters);
         Sweeps = new Sweeps(_sweep, node.Time, node.CreateLogger<Sweeps>());
@@ -56,7 +58,7 @@ internal sealed class AntiEntropy : IAsyncDisposable
         messenger.Register(repairs, Verb.TreeRepair, Verb.RestoreRows);
         messenger.Register(new TableMarksHandler(node.Leaves), Verb.TreeMarks);
 
-        // The builder has its own throttle. It shortens long pauses, and the rest of them must not delay the replies to peers.
+        // The builder has its own throttle. Its pauses must not delay the replies to peers.
         var ownThrottle = new ClientsFirst(node.Time, () => node.Counters.Replica.Served);
         _builder = new MerkleTreeBuilder(
             node.Readable, node.Writer, node.Leaves, _hasher, tables, horizons, node.Time, ownThrottle, node.Options.Trees, counters,

@@ -26,7 +26,7 @@ internal sealed class CqlFrontend : IAsyncDisposable
     {
         _node = node;
         _schemas = new MemberSchemas(cluster.Metadata, cluster.Liveness, cluster.EpochOf);
-        var tables = new NodeTables(table => node.Leaves.Survey.Describe(table.Value).Entries, node.Engine.ApproximateBytes, replica.Indexes.IsBuilding);
+        var tables = new NodeTables(table => node.Leaves.EstimateEntries(table.Value), node.Engine.ApproximateBytes, replica.Indexes.IsBuilding);
         var announced = new AnnouncedNodes();
         var systemTables = new SystemTableReader(
             cluster.Own, node.Time.GetUtcNow().ToUnixTimeSeconds(), _schemas, tables, () => _listener!.Connections, announced.Contains);

@@ -88,7 +88,7 @@ internal sealed class DynamoRuntime : IAsyncDisposable
     }
 
     /// <summary>
-    /// Estimates a table's size from this node's last entry count (including deleted entries) and its share of the ring. Bytes are known
+    /// Estimates a table's size from this node's entries (including deleted entries) and its share of the ring. Bytes are known
     /// only for the whole store, so they are apportioned by entries.
     /// </summary>
     private (long Rows, long Bytes) SizeOf(TableSchema table)
@@ -100,5 +100,5 @@ internal sealed class DynamoRuntime : IAsyncDisposable
         return (rows, all > 0 ? rows * (_node.Engine.ApproximateBytes() / all) : 0);
     }
 
-    private long EntriesOf(TableSchema table) => _node.Leaves.Survey.Describe(table.StorageId.Value).Entries;
+    private long EntriesOf(TableSchema table) => _node.Leaves.EstimateEntries(table.StorageId.Value);
 }

@@ -54,6 +54,12 @@ internal sealed class Exchange
     /// <summary>The maximum number of ranges in one hash request.</summary>
     private const int RangesPerRequest = 64;
 
+    /// <summary>A summed range with so few entries is read anew without being split first, which would cost more than it saves.</summary>
+    private const int UnsplitEntriesMax = 1_024;
+
+    /// <summary>About this many entries are read anew for one request.</summary>
+    private const int ResetEntriesMax = 32 * 1_024;
+
     private readonly ExchangeTopic _topic;
     private readonly ReplicaRequests _replicas;
     private readonly ExchangeFigures _figures;
@@ -63,6 +69,7 @@ internal sealed class Exchange
     private readonly InFlightRows _onTheirWay;
     private readonly RowDelivery _delivery;
     private readonly RangeCopy _copy;
+    private readonly SumReset _reset;
     private readonly Stack<Item> _left = new();
     private int _cutsForPeer;
     private int _differentRanges;
@@ -84,6 +91,7 @@ internal sealed class Exchange
         _onTheirWay = new InFlightRows(topic, replicas, figures, _head, clock);
         _delivery = new RowDelivery(topic, replicas, figures);
         _copy = new RangeCopy(replicas, figures, _head, _delivery, pace);
+        _reset = new SumReset(topic, replicas, figures);
     }
 
     /// <param name="differentRangesMax">The exchange stops early once it has found different rows in this many ranges.</param>
@@ -103,10 +111,13 @@ internal sealed class Exchange
             {
                 await NarrowBusyAsync();
             }
+            else if (next.IsToReset)
+            {
+                await ResetAsync();
+            }
             else if (next.Differs is { } difference)
             {
-                _left.Pop();
-                await ResolveAsync(next.Range, difference.Mine, difference.Theirs, next.Rechecks);
+                await ResolveAsync(_left.Pop(), difference.Mine, difference.Theirs);
             }
             else
             {
@@ -156,12 +167,12 @@ internal sealed class Exchange
         {
             if (bounds.Count > 0)
             {
-                items.AddRange(item.Range.CutAt(bounds).Select(static part => new Item(part)));
+                items.AddRange(item.Range.CutAt(bounds).Select(item.Part));
             }
             else if (item.Busy is { } busy && (mayPause || busy.RecheckAt <= due))
             {
                 due = busy.RecheckAt > due ? busy.RecheckAt : due;
-                items.Add(new Item(item.Range) { Rechecks = busy.Rechecks + 1 });
+                items.Add(item.Part(item.Range) with { Rechecks = busy.Rechecks + 1, IsUnsplit = true });
             }
             else
             {
@@ -175,6 +186,20 @@ internal sealed class Exchange
         }
 
         await CompareAsync(items);
+    }
+
+    /// <summary>Has the next ranges that may be false alarms read anew, and compares them again. The others keep their places.</summary>
+    private Task ResetAsync()
+    {
+        var items = new List<Item>();
+        for (var entries = 0L; items.Count < RangesPerRequest && entries < ResetEntriesMax && _left.TryPeek(out var next) && next.Differs is not null;)
+        {
+            _left.Pop();
+            entries += next.IsToReset ? next.Entries : 0;
+            items.Add(next.IsToReset ? next with { Differs = null, IsReset = true } : next);
+        }
+
+        return CompareAsync(items, resets: true);
     }
 
     private async Task<IReadOnlyList<byte[]>> SplitAsync(NodeId node, KeyRange range) =>
@@ -197,14 +222,12 @@ internal sealed class Exchange
     }
 
     /// <summary>Hashes popped items, and pushes back all that are not equal.</summary>
-    private async Task CompareAsync(List<Item> items)
+    private async Task CompareAsync(List<Item> items, bool resets = false)
     {
         var asked = ToHash(items);
         var ranges = asked.ConvertAll(i => items[i].Range);
-        var request = new TreeHashRequest(_head, ranges).ToBytes();
-        var (here, there) = await _replicas.AskBothAsync(_topic.Driver, _topic.Peer, Verb.TreeHash, request);
-        var local = RangeHashes.Read(here, ranges.Count);
-        var peer = RangeHashes.Read(there, ranges.Count);
+        var request = new TreeHashRequest(_head, ranges);
+        var (local, peer) = await (resets ? _reset.RunAsync(request) : _replicas.HashesAsync(_topic.Driver, _topic.Peer, Verb.TreeHash, request));
         _figures.Count(rangesCompared: ranges.Count, rowsRead: local.RowsRead + peer.RowsRead);
         var isCheap = BusyRange.IsCheap(local) && BusyRange.IsCheap(peer);
 
@@ -218,7 +241,11 @@ internal sealed class Exchange
             }
 
             var (mine, theirs) = (local.Hashes[answer], peer.Hashes[answer]);
-            if (mine.IsKnown && theirs.IsKnown && mine.Hash == theirs.Hash && mine.Count == theirs.Count)
+            if (mine.Matches(theirs) && (mine.AwaitsCheck || theirs.AwaitsCheck) && !_topic.WithRecent && !items[i].IsReset)
+            {
+                _left.Push(items[i] with { Differs = (mine, theirs) });
+            }
+            else if (mine.Matches(theirs))
             {
                 _figures.Count(rangesEqual: 1);
             }
@@ -235,11 +262,11 @@ internal sealed class Exchange
         }
     }
 
-    private Task ResolveAsync(KeyRange range, RangeHash mine, RangeHash theirs, int rechecks) =>
-        _topic.DryRun ? DescendAsync(range, theirs, rechecks)
-        : HasLittle(mine, theirs) ? CopyAsync(range, _topic.Driver, mine, _topic.Peer, theirs)
-        : HasLittle(theirs, mine) ? CopyAsync(range, _topic.Peer, theirs, _topic.Driver, mine)
-        : DescendAsync(range, theirs, rechecks);
+    private Task ResolveAsync(Item item, RangeHash mine, RangeHash theirs) =>
+        _topic.DryRun ? DescendAsync(item, theirs)
+        : HasLittle(mine, theirs) ? CopyAsync(item.Range, _topic.Driver, mine, _topic.Peer, theirs)
+        : HasLittle(theirs, mine) ? CopyAsync(item.Range, _topic.Peer, theirs, _topic.Driver, mine)
+        : DescendAsync(item, theirs);
 
     /// <summary>Whether copying is cheaper than comparing: one side's range is empty or, while a replica recovers lost data, much smaller. At other times,
     /// recent rows may be in flight and must be compared individually.</summary>
@@ -263,9 +290,10 @@ internal sealed class Exchange
         }
     }
 
-    /// <summary>Splits the range at this node's leaf boundaries or else the peer's. If neither splits it, compares the range's rows.</summary>
-    private async Task DescendAsync(KeyRange range, RangeHash theirs, int rechecks)
+    /// <summary>Splits the range at this node's leaf boundaries or else the peer's. If neither splits it, goes on to its rows.</summary>
+    private async Task DescendAsync(Item item, RangeHash theirs)
     {
+        var range = item.Range;
         var bounds = await SplitAsync(_topic.Driver, range);
         if (bounds.Count == 0 && (!theirs.IsKnown || theirs.Count > Limits.TreeRowsMax))
         {
@@ -277,8 +305,12 @@ internal sealed class Exchange
         {
             foreach (var part in Enumerable.Reverse(range.CutAt(bounds)))
             {
-                _left.Push(new Item(part) { Rechecks = rechecks });
+                _left.Push(item.Part(part) with { Rechecks = item.Rechecks });
             }
+        }
+        else if (item.MayBeFalseAlarm)
+        {
+            _left.Push(item with { IsUnsplit = true });
         }
         else
         {
@@ -413,5 +445,22 @@ internal sealed class Exchange
 
         /// <summary>See <see cref="BusyRange.Rechecks"/>.</summary>
         public int Rechecks { get; init; }
+
+        /// <summary>Whether the range is known to be about one leaf.</summary>
+        public bool IsUnsplit { get; init; }
+
+        /// <summary>Whether this exchange has had the range's summed leaves read anew.</summary>
+        public bool IsReset { get; init; }
+
+        /// <summary>The larger of the two replicas' counts.</summary>
+        public long Entries => Differs is var (mine, theirs) ? Math.Max(mine.Count, theirs.Count) : 0;
+
+        public bool MayBeFalseAlarm => !IsReset && Differs is ({ IsKnown: true, IsEmpty: false } mine, { IsKnown: true, IsEmpty: false } theirs)
+            && (mine.IsSummed || theirs.IsSummed);
+
+        public bool IsToReset => MayBeFalseAlarm && Busy is null && (IsUnsplit || Entries <= UnsplitEntriesMax);
+
+        /// <summary>Returns a part of the range, to be compared.</summary>
+        public Item Part(KeyRange part) => new(part) { IsReset = IsReset };
     }
 }

@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+
 namespace Coterie.Repair.Exchanges;
 
 /// <summary>Thread-safe statistics of repair exchanges. Byte counts include the frame headers between the two nodes.</summary>
@@ -9,6 +11,8 @@ public sealed class ExchangeFigures
     private long _rowsDifferent;
     private long _rowsSent;
     private long _bytesSent;
+    private long _leavesWrong;
+    private ImmutableSortedSet<NodeId> _suspects = [];
 
     /// <summary>Ranges of keys whose hashes were compared.</summary>
     public long RangesCompared => Volatile.Read(ref _rangesCompared);
@@ -28,12 +32,19 @@ public sealed class ExchangeFigures
     /// <summary>Bytes of all messages between the two nodes.</summary>
     public long BytesSent => Volatile.Read(ref _bytesSent);
 
+    /// <summary>Summed leaves whose replicas had got the same writes, but had different rows.</summary>
+    public long LeavesWrong => Volatile.Read(ref _leavesWrong);
+
+    /// <summary>The replicas that may have caused <see cref="LeavesWrong"/>.</summary>
+    internal IReadOnlySet<NodeId> Suspects => Volatile.Read(ref _suspects);
+
     /// <summary>The increase from <paramref name="before"/> to <paramref name="after"/>.</summary>
     internal static ExchangeFigures Difference(ExchangeFigures after, ExchangeFigures before)
     {
         var difference = new ExchangeFigures();
         difference.Add(after);
         difference.Count(-before.RangesCompared, -before.RangesEqual, -before.RowsRead, -before.RowsDifferent, -before.RowsSent, -before.BytesSent);
+        difference._leavesWrong -= before.LeavesWrong;
         return difference;
     }
 
@@ -41,6 +52,13 @@ public sealed class ExchangeFigures
     {
         ArgumentNullException.ThrowIfNull(other);
         Count(other.RangesCompared, other.RangesEqual, other.RowsRead, other.RowsDifferent, other.RowsSent, other.BytesSent);
+        Interlocked.Add(ref _leavesWrong, other.LeavesWrong);
+    }
+
+    internal void AddWrongLeaf(List<NodeId> suspects)
+    {
+        Interlocked.Increment(ref _leavesWrong);
+        ImmutableInterlocked.Update(ref _suspects, known => known.Union(suspects));
     }
 
     internal void Count(long rangesCompared = 0, long rangesEqual = 0, long rowsRead = 0, long rowsDifferent = 0, long rowsSent = 0, long bytesSent = 0)

@@ -31,6 +31,18 @@ internal sealed class ReplicaRequests(IMessenger messenger, NodeId self, TimeSpa
         return fetched;
     }
 
+    /// <summary>Asks both replicas for hashes in parallel.</summary>
+    /// <exception cref="ExchangeFailedException">A replica did not reply, or refused.</exception>
+    public async Task<(RangeHashes One, RangeHashes Other)> HashesAsync(NodeId one, NodeId other, Verb verb, TreeHashRequest request)
+    {
+        var (first, second) = await AskBothAsync(one, other, verb, request.ToBytes());
+        return (RangeHashes.Read(first, request.Ranges.Count), RangeHashes.Read(second, request.Ranges.Count));
+    }
+
+    /// <summary>Asks a replica that the exchange does not depend on. Returns null if it does not reply in time, or refuses.</summary>
+    public async Task<byte[]?> TryAskAsync(NodeId node, Verb verb, byte[] body, TimeSpan waitMax) =>
+        await messenger.AskAsync(node, verb, body, waitMax, cancellationToken) is { Status: ReplyStatus.Ok } reply ? reply.Body : null;
+
     /// <summary>Sends the same request to both replicas in parallel.</summary>
     /// <exception cref="ExchangeFailedException">A replica did not reply, or refused.</exception>
     public async Task<(byte[] One, byte[] Other)> AskBothAsync(NodeId one, NodeId other, Verb verb, byte[] body)

@@ -9,7 +9,7 @@ namespace Coterie.Repair.Inspections;
 
 /// <summary>
 /// Inspects two replicas' Merkle trees one range at a time, to show a user what a repair would find. Sends the same requests as an
-/// <see cref="Exchange"/> but changes nothing. Recent writes are shown like any others.
+/// <see cref="Exchange"/> but changes no rows. Recent writes are shown like any others.
 /// </summary>
 /// <param name="messenger">Reaches both replicas by message, even if one is this node.</param>
 /// <param name="self">This node.</param>
@@ -28,6 +28,10 @@ public sealed class MerkleInspection(
     public const int RowsMax = 50;
 
     private const int RangesPerRequest = 64;
+
+    /// <summary>The summed leaves of a range are read anew if it has at most this many entries.</summary>
+    private const int ResetEntriesMax = 32 * 1_024;
+
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(3);
 
     private readonly TreeRequestHead _head = new(table, Cut: 0, salt, WithRecent: true);
@@ -101,17 +105,34 @@ public sealed class MerkleInspection(
         return parts;
     }
 
+    /// <summary>
+    /// Summed hashes that differ prove nothing. In a small range they are replaced by the hashes of the rows. In a large one they are
+    /// returned as unknown, and the user can step down into them.
+    /// </summary>
     private async Task<(List<RangeHash> Left, List<RangeHash> Right)> HashesAsync(ReplicaRequests replicas, List<KeyRange> ranges)
     {
-        var (mine, theirs) = (new List<RangeHash>(), new List<RangeHash>());
-        foreach (var some in ranges.Chunk(RangesPerRequest))
+        var pairs = await AskHashesAsync(replicas, Verb.TreeHash, ranges);
+        if (pairs.Exists(IsSummed) && pairs.Sum(static pair => (double)Math.Max(pair.Left.Count, pair.Right.Count)) <= ResetEntriesMax)
         {
-            var request = new TreeHashRequest(_head, some).ToBytes();
-            mine.AddRange(RangeHashes.Read(await replicas.AskAsync(left, Verb.TreeHash, request), some.Length).Hashes);
-            theirs.AddRange(RangeHashes.Read(await replicas.AskAsync(right, Verb.TreeHash, request), some.Length).Hashes);
+            pairs = await AskHashesAsync(replicas, Verb.TreeRehash, ranges);
         }
 
-        return (mine, theirs);
+        pairs = pairs.ConvertAll(static pair => IsSummed(pair) && !pair.Left.Matches(pair.Right) ? default : pair);
+        return (pairs.ConvertAll(static pair => pair.Left), pairs.ConvertAll(static pair => pair.Right));
+
+        static bool IsSummed((RangeHash Left, RangeHash Right) pair) => pair.Left.IsSummed || pair.Right.IsSummed;
+    }
+
+    private async Task<List<(RangeHash Left, RangeHash Right)>> AskHashesAsync(ReplicaRequests replicas, Verb verb, List<KeyRange> ranges)
+    {
+        var pairs = new List<(RangeHash, RangeHash)>();
+        foreach (var some in ranges.Chunk(RangesPerRequest))
+        {
+            var (mine, theirs) = await replicas.HashesAsync(left, right, verb, new TreeHashRequest(_head, some));
+            pairs.AddRange(mine.Hashes.Zip(theirs.Hashes));
+        }
+
+        return pairs;
     }
 
     /// <summary>Compares a leaf's rows, or returns a split key if one replica has too many for one reply.</summary>
@@ -153,7 +174,7 @@ public sealed record TreeLook(KeyRange Range, RangeHash Left, RangeHash Right, I
 public sealed record TreePart(KeyRange Range, RangeHash Left, RangeHash Right)
 {
     /// <summary>Whether both hashes are known and equal.</summary>
-    public bool IsEqual => Left.IsKnown && Right.IsKnown && Left.Hash == Right.Hash && Left.Count == Right.Count;
+    public bool IsEqual => Left.Matches(Right);
 }
 
 /// <summary>The comparison of one Merkle leaf's rows on two replicas.</summary>

@@ -40,7 +40,8 @@ internal static class TreeCuts
                 return RangeHash.Unknown;
             }
 
-            sum = new RangeHash(true, unchecked(sum.Hash + hash.Hash), sum.Count + hash.Count, sum.HasRecent || hash.HasRecent);
+            sum = new RangeHash(
+                true, unchecked(sum.Hash + hash.Hash), sum.Count + hash.Count, sum.HasRecent || hash.HasRecent, sum.IsSummed || hash.IsSummed);
         }
 
         return sum;

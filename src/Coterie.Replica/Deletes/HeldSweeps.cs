@@ -49,7 +49,7 @@ public sealed class HeldSweeps(ClusterContext cluster, HorizonIndex horizons, Le
     private bool HasDataFromBefore(StorageId table, ReplicaGroup group, CreationTime due) => group.Ranges
         .Select(span => KeyRange.OfTokens(table, span.Start, span.End))
         .SelectMany(range => leaves.Unswept(range.Lower, range.Upper, due.Milliseconds, LeavesMax))
-        .Any(static leaf => leaf.OldestPurgeable != long.MinValue);
+        .Any(static leaf => leaf.Sum.OldestPurgeable != long.MinValue);
 }
 
 /// <summary>A table whose sweeps are overdue, and the members that are down and that they wait for.</summary>

@@ -1,5 +1,6 @@
 using Coterie.Model.Deletes;
 using Coterie.Model.Keys;
+using Coterie.Model.Time;
 using Coterie.Storage;
 using Coterie.Storage.Merkle;
 
@@ -11,7 +12,7 @@ namespace Coterie.Replica.Deletes;
 /// <param name="IsWhole">True if that part is the whole leaf.</param>
 /// <param name="IsVisible">True if the last write to the leaf was visible to the read.</param>
 /// <param name="Reading">The entries to sweep; null if the leaf is too large for a pass.</param>
-/// <param name="Remainder">The leaf's hash after the sweep; null unless the leaf is clean.</param>
+/// <param name="Remainder">The leaf's hash after the sweep; null if the pass cannot tell it.</param>
 internal sealed record PassedLeaf(LeafView View, KeyRange Part, bool IsWhole, bool IsVisible, SweepReading? Reading, LeafRemainder? Remainder);
 
 /// <summary>Reads consecutive Merkle tree leaves and finds what to sweep in each. Uses one cursor for all the leaves, since most rows are not swept. May block
@@ -19,7 +20,7 @@ internal sealed record PassedLeaf(LeafView View, KeyRange Part, bool IsWhole, bo
 /// <param name="rowsMax">
 /// A pass ends after the leaf in which it reaches this limit or BytesMax. A leaf that reaches a limit by itself is too large for a pass.
 /// </param>
-internal sealed class LeafPass(IStorageEngine engine, MerkleLeaves leaves, PurgeLimit limit, int rowsMax)
+internal sealed class LeafPass(IStorageEngine engine, MerkleLeaves leaves, PurgeLimit limit, int rowsMax, CreationTime now)
 {
     private const int BytesMax = 1024 * 1024;
 
@@ -47,7 +48,7 @@ internal sealed class LeafPass(IStorageEngine engine, MerkleLeaves leaves, Purge
             var view = views[passed.Count];
             var part = range.Within(view.Start, view.End);
             var isWhole = range.Lower.AsSpan().SequenceCompareTo(view.Start) <= 0 && range.Upper.AsSpan().SequenceCompareTo(view.End) >= 0;
-            var remainder = view.IsClean ? new LeafRemainder(view.Leaf) : null;
+            var remainder = isWhole && view.State == LeafState.Summed ? LeafRemainder.OfWhole(now) : LeafRemainder.OfClean(view);
             var reading = new SweepReading(_deletions, limit, isOfPartition: false, remainder);
             isAtEntry = isAtEntry && MoveTo(cursor, part.Lower) && Read(cursor, part.Upper, reading);
             (rows, bytes) = (rows + reading.Read, bytes + reading.Bytes);

@@ -11,7 +11,7 @@ namespace Coterie.Replica.Deletes;
 /// </summary>
 /// <param name="deletions">The current partition's deletions, which may carry over from the previous reading.</param>
 /// <param name="isOfPartition">True if this reading is part of sweeping one whole partition and its deletions.</param>
-/// <param name="remainder">Notified of each row that changes.</param>
+/// <param name="remainder">Notified of each entry.</param>
 internal sealed class SweepReading(PartitionDeletions deletions, PurgeLimit limit, bool isOfPartition, LeafRemainder? remainder)
 {
     private readonly ArrayBufferWriter<byte> _left = new();
@@ -42,13 +42,18 @@ internal sealed class SweepReading(PartitionDeletions deletions, PurgeLimit limi
         if (entryKey[0] is (byte)EntryKind.Header or (byte)EntryKind.RangeTombstone)
         {
             AddDeletion(row);
+            remainder?.Keep(key, row);
             return;
         }
 
         _left.ResetWrittenCount();
         var action = deletions.Purge.Row(entryKey, row, _left, out var oldest);
         OldestLeft = Math.Min(OldestLeft, oldest);
-        if (action != PurgeAction.Keep)
+        if (action == PurgeAction.Keep)
+        {
+            remainder?.Keep(key, row);
+        }
+        else
         {
             remainder?.Replace(key, row, _left.WrittenSpan);
             byte[]? rest = action == PurgeAction.Remove ? null : _left.WrittenSpan.ToArray();

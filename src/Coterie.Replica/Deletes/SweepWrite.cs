@@ -63,7 +63,7 @@ internal sealed class SweepWrite(
         }
 
         Settled = entries.Count;
-        LeafAfter = remainder?.ToLeaf();
+        SumAfter = remainder?.SumAfter(Basis.Leaves[0].Leaf.Record);
     }
 
     protected override void AppendChanged(StorageBatch batch)

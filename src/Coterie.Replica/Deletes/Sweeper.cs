@@ -85,12 +85,13 @@ public sealed class Sweeper(IStorageEngine engine, IStorageWriter writer, Merkle
 
     /// <summary>Reads several leaves of the range in one pass. Returns null if the I/O pool is full.</summary>
     internal Task<List<PassedLeaf>>? TryPass(PurgeLimit limit, KeyRange range, IReadOnlyList<LeafView> views) =>
-        StorageWork<List<PassedLeaf>>.TryRun(engine, () => new LeafPass(engine, leaves, limit, Steps.SweptPassEntries).Read(range, views));
+        StorageWork<List<PassedLeaf>>.TryRun(
+            engine, () => new LeafPass(engine, leaves, limit, Steps.SweptPassEntries, new(horizons.Index.Now)).Read(range, views));
 
     /// <summary>Queues the write of a leaf's swept rows. Returns null if the writer's queue is full.</summary>
     internal SweepWrite? TryWrite(PassedLeaf leaf, SweepScope scope)
     {
-        var basis = new LeafBasis([(leaf.View.Leaf, leaf.View.LastBatch)]);
+        var basis = new LeafBasis([leaf.View]);
         var write = new SweepWrite(engine, leaves, basis, leaf.IsVisible, scope, leaf.Reading!.Entries, leaf.Remainder);
         return writer.TryEnqueue(write) ? write : null;
     }
@@ -209,7 +210,7 @@ public sealed class Sweeper(IStorageEngine engine, IStorageWriter writer, Merkle
         // Capture the leaves' state before the read, to tell whether each leaf's last write was visible to the read.
         var basis = leaves.Survey.BasisOf(lower, upper);
         var committed = leaves.CommittedBatch;
-        var remainder = basis.Leaves is [{ Leaf.IsClean: true } only] ? new LeafRemainder(only.Leaf) : null;
+        var remainder = basis.Leaves is [var only] ? LeafRemainder.OfClean(only) : null;
         var step = Read(lower, upper, scope, last, shown, remainder);
         return new Work(step, basis, basis.Leaves.All(seen => seen.LastBatch <= committed), remainder);
     }

@@ -1,3 +1,4 @@
+using Coterie.Model.Messages;
 using Coterie.Model.Time;
 using Coterie.Storage;
 using Coterie.Storage.Merkle;
@@ -7,82 +8,53 @@ using Microsoft.Extensions.Logging;
 namespace Coterie.Replica.Merkle;
 
 /// <summary>
-/// Brings the hashes of Merkle leaves up to date, one update at a time. An update applies the log of written keys to all
-/// tracked leaves, and rehashes some other leaves by reading all their rows. Both steps use the same snapshot, so a leaf can be
-/// hashed while it is being written to.
+/// Gives Merkle leaves the hashes of their rows by reading them whole, for one caller at a time. It reads from a
+/// <see cref="LeafSnapshot"/>, so a leaf can be hashed while it is being written to.
 /// </summary>
-public sealed class LeafHasher : IAsyncDisposable
+public sealed class LeafHasher(
+    IStorageEngine engine, IStorageWriter writer, MerkleLeaves leaves, TimeProvider time, MerkleCounters counters,
+    ILogger<LeafHasher> logger) : IAsyncDisposable
 {
     private const int WaitingMax = 256;
 
-    /// <summary>The time after which an update starts to read no further leaf, because other updates are waiting for it.</summary>
-    private static readonly TimeSpan RehashTimeMax = TimeSpan.FromSeconds(2);
+    /// <summary>The time after which a turn starts to read no further leaf, because other callers are waiting.</summary>
+    private static readonly TimeSpan TurnMax = TimeSpan.FromSeconds(2);
 
-    private readonly IStorageEngine _engine;
-    private readonly IStorageWriter _writer;
-    private readonly MerkleLeaves _leaves;
-    private readonly LiveTables _tables;
-    private readonly TimeProvider _time;
-    private readonly MerkleCounters _counters;
-    private readonly ILogger _logger;
-    private Task _lastUpdate = Task.CompletedTask;
+    private Task _lastTurn = Task.CompletedTask;
     private int _waiting;
-    private long _updates;
+    private bool _isDisposed;
 
-    /// <summary>The sequence number of the last update that took a log of written keys from the tracker.</summary>
-    private long _lastTaken;
+    private CreationTime Now => new(time.GetUtcNow().ToUnixTimeMilliseconds());
 
-    /// <summary>The log being applied. It outlives an update only if the I/O pool was full.</summary>
-    private LeafDifferences? _differences;
-
-    public LeafHasher(
-        IStorageEngine engine, IStorageWriter writer, MerkleLeaves leaves, LiveTables tables, TimeProvider time, MerkleCounters counters,
-        ILogger<LeafHasher> logger)
-    {
-        (_engine, _writer, _leaves, _tables, _time, _counters, _logger) = (engine, writer, leaves, tables, time, counters, logger);
-        leaves.Tracker.Start();
-    }
-
-    private CreationTime Now => new(_time.GetUtcNow().ToUnixTimeMilliseconds());
-
+    /// <summary>Completes when no snapshot is open any more.</summary>
     public async ValueTask DisposeAsync()
     {
-        _leaves.Tracker.Stop();
         using var turn = await TakeTurnAsync();
-        DropDifferences();
+        _isDisposed = true;
     }
 
-    /// <summary>Completes when the hashes of all tracked leaves include every write that was durable before the call.</summary>
-    /// <param name="select">Chooses the leaves to read whole, once earlier updates have ended.</param>
-    /// <param name="budget">The limit on reading those, in units of <see cref="LeafReading.Cost"/>.</param>
-    /// <param name="clientsFirst">Slows a background update down while clients are served; null to run at full speed.</param>
-    /// <returns>Null if the node is overloaded or stopping. The hashes of tracked leaves may then be out of date.</returns>
-    internal async Task<Rehashed?> TryUpdateAsync(Func<IReadOnlyList<LeafView>> select, long budget, ClientsFirst? clientsFirst = null)
+    /// <summary>Reads leaves, and stores their new hashes. It leaves out what it cannot do now, so those leaves stay as they are.</summary>
+    /// <param name="select">Chooses the leaves, once earlier callers have had their turns.</param>
+    /// <param name="budget">The limit on reading, in units of <see cref="LeafReading.Cost"/>.</param>
+    internal async Task<Rehashed> RehashAsync(Func<IReadOnlyList<LeafView>> select, long budget)
     {
         try
         {
             if (Interlocked.Increment(ref _waiting) > WaitingMax)
             {
-                return null;
+                return new Rehashed();
             }
 
-            var updatesBefore = Volatile.Read(ref _updates);
             using var turn = await TakeTurnAsync();
-            var pace = clientsFirst is null ? null : new UpdatePace(clientsFirst, _time, () => Volatile.Read(ref _waiting) > 1);
-            if (!await TryApplyDifferencesAsync(pace))
+            if (_isDisposed || select() is not { Count: > 0 } views)
             {
-                return null;
+                return new Rehashed();
             }
 
-            // If no leaf is to be read, skip the update when another has begun since this call: it has already applied all
-            // the keys that this call needs.
-            DropDifferences();
-            var views = select();
-            return views.Count == 0 && _lastTaken > updatesBefore ? default(Rehashed) : await TryUpdateAsync(views, budget, pace);
-        }
-        catch (OperationCanceledException)
-        {
-            return null;
+            using var snapshot = new LeafSnapshot(leaves, engine, [.. views.Select(static view => view.Leaf)]);
+            return writer.TryEnqueue(snapshot) && await snapshot.Done == WriteResult.Durable
+                ? await RehashAsync(snapshot, budget)
+                : new Rehashed();
         }
         finally
         {
@@ -95,99 +67,71 @@ public sealed class LeafHasher : IAsyncDisposable
     {
         try
         {
-            var (now, bits) = (Now, _leaves.Bits);
-            var read = StorageWork<LeafReading>.TryRun(
-                _engine, () => LeafReading.Of(store, view.Start, view.End, now, costMax, bits));
+            var (now, bits) = (Now, leaves.Bits);
+            var read = StorageWork<LeafReading>.TryRun(engine, () => LeafReading.Of(store, view.Start, view.End, now, costMax, bits));
             return read is null ? null : await read;
         }
         catch (Exception exception)
         {
             // Whatever the disk error, only this leaf fails.
-            ReadFailed(exception);
+            if (exception is StorageCorruptException or MalformedDataException)
+            {
+                counters.Corrupt.Increment();
+            }
+
+            ReplicaLog.LeafNotRead(logger, exception);
             return null;
         }
     }
 
-    private async Task<Rehashed?> TryUpdateAsync(IReadOnlyList<LeafView> views, long budget, UpdatePace? pace)
+    private async Task<Rehashed> RehashAsync(LeafSnapshot snapshot, long budget)
     {
-        try
+        var (rehashed, rewrites, began) = (new Rehashed(), new List<LeafRewrite>(), time.GetTimestamp());
+        foreach (var view in snapshot.Views.TakeWhile(_ => rehashed.Cost < budget && time.GetElapsedTime(began) < TurnMax))
         {
-            var update = Interlocked.Increment(ref _updates);
-            if (await _leaves.Tracker.TakeAsync(views) is not { } log)
+            if (await TryReadAsync(snapshot.Store!, view, budget - rehashed.Cost) is { } reading)
             {
-                return default(Rehashed);
-            }
-
-            _lastTaken = update;
-            _differences = new LeafDifferences(log, _leaves, _tables, _time, _counters, ReadFailed);
-            if (!await TryApplyDifferencesAsync(pace))
-            {
-                return null;
-            }
-
-            var rehashed = await RehashAsync(log.After, views, budget, pace);
-            DropDifferences();
-            return rehashed;
-        }
-        finally
-        {
-            foreach (var view in views)
-            {
-                _leaves.Tracker.Abandon(view.Leaf, LeafState.Rehashing);
+                rehashed.RowsRead += reading.RowsRead;
+                rehashed.Cost += reading.Cost;
+                Verify(view, reading, rehashed.Sums);
+                rewrites.Add(new LeafRewrite(leaves, snapshot, view.Leaf, reading.ToLeaves(view)));
             }
         }
+
+        counters.RowsRead.Add(rehashed.RowsRead);
+        foreach (var rewrite in rewrites.FindAll(writer.TryEnqueue))
+        {
+            rehashed.Hashed += await rewrite.Done == WriteResult.Durable ? rewrite.Hashed : 0;
+        }
+
+        counters.LeavesHashed.Add(rehashed.Hashed);
+        return rehashed;
     }
 
-    private Task<bool> TryApplyDifferencesAsync(UpdatePace? pace) => _differences?.TryApplyAsync(_engine, pace) ?? Task.FromResult(true);
-
-    private void DropDifferences()
+    /// <summary>Compares a leaf's rows with its old hash. Only other replicas can tell whether they fit a summed one.</summary>
+    private void Verify(in LeafView view, LeafReading reading, List<ReplacedSum> sums)
     {
-        _differences?.Dispose();
-        _differences = null;
-    }
-
-    private async Task<Rehashed> RehashAsync(IStorageReader snapshot, IReadOnlyList<LeafView> views, long budget, UpdatePace? pace)
-    {
-        var rewrites = new List<LeafRewrite>();
-        var (tried, rows, hashed) = (0, 0L, 0);
-        for (var began = _time.GetTimestamp(); tried < views.Count && budget > 0 && _time.GetElapsedTime(began) < RehashTimeMax; tried++)
+        if (reading.ResumeAt is not null)
         {
-            if (tried > 0 && pace is not null)
-            {
-                await pace.PauseAsync();
-            }
-
-            if (await TryReadAsync(snapshot, views[tried], budget) is { } reading)
-            {
-                (rows, budget) = (rows + reading.RowsRead, budget - reading.Cost);
-                rewrites.Add(new LeafRewrite(_leaves, views[tried], reading));
-            }
+            return;
         }
 
-        _counters.RowsRead.Add(rows);
-        foreach (var rewrite in rewrites.FindAll(_writer.TryEnqueue))
+        var found = reading.Total;
+        if (view.State == LeafState.Summed)
         {
-            hashed += await rewrite.Done == WriteResult.Durable ? rewrite.Hashed : 0;
+            sums.Add(new ReplacedSum(view.Sum.Hash, found.Hash));
         }
-
-        _counters.LeavesHashed.Add(hashed);
-        return new Rehashed(tried, rows, hashed);
-    }
-
-    private void ReadFailed(Exception exception)
-    {
-        if (exception is StorageCorruptException or MalformedDataException)
+        else if (view.State == LeafState.Clean && (found.Hash, found.Count) != (view.Sum.Hash, view.Sum.Count))
         {
-            _counters.Corrupt.Increment();
+            counters.LeavesWrong.Increment();
+            ReplicaLog.LeafWrong(logger, Convert.ToHexString(view.Start), view.Sum.Count, found.Count);
         }
-
-        ReplicaLog.LeafNotRead(_logger, exception);
     }
 
     private async Task<Turn> TakeTurnAsync()
     {
         var ended = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        await Interlocked.Exchange(ref _lastUpdate, ended.Task);
+        await Interlocked.Exchange(ref _lastTurn, ended.Task);
         return new Turn(ended);
     }
 
@@ -197,7 +141,17 @@ public sealed class LeafHasher : IAsyncDisposable
     }
 }
 
-/// <summary>The leaves that an update has read whole.</summary>
-/// <param name="Tried">How many of the chosen leaves were tried before the budget ended.</param>
-/// <param name="Hashed">The number of resulting leaves that have a valid hash.</param>
-internal readonly record struct Rehashed(int Tried, long RowsRead, int Hashed);
+/// <summary>What one turn of the <see cref="LeafHasher"/> has done.</summary>
+internal sealed class Rehashed
+{
+    public long RowsRead { get; set; }
+
+    /// <inheritdoc cref="LeafReading.Cost"/>
+    public long Cost { get; set; }
+
+    /// <summary>The number of resulting leaves that have a hash.</summary>
+    public int Hashed { get; set; }
+
+    /// <summary>The summed leaves that were read.</summary>
+    public List<ReplacedSum> Sums { get; } = [];
+}

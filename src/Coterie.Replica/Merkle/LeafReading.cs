@@ -30,6 +30,20 @@ internal sealed class LeafReading
     /// <summary>One for each row, and one more for each whole KiB in it.</summary>
     public long Cost { get; private set; }
 
+    public LeafSum Total => _contents.Aggregate(LeafSum.Empty, static (total, content) => total.Plus(content.Sum));
+
+    /// <summary>The leaves that replace the one that was read. Its unread rows become a dirty leaf with an estimated size.</summary>
+    public List<Leaf> ToLeaves(in LeafView read)
+    {
+        var leaves = _contents.ConvertAll(static content => new Leaf(content.Start, new LeafRecord(LeafState.Clean, content.Sum)));
+        if (ResumeAt is { } rest)
+        {
+            leaves.Add(new Leaf(rest, LeafRecord.Dirty(writes: read.EstimatedEntries - RowsRead)));
+        }
+
+        return leaves;
+    }
+
     /// <param name="now">This node's current time. Data that expired before it counts as a tombstone.</param>
     /// <param name="costMax">Reading stops at the first leaf boundary after this <see cref="Cost"/>.</param>
     /// <param name="bits">See <see cref="MerkleLeaves.Bits"/>.</param>

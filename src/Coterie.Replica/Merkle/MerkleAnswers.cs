@@ -16,15 +16,16 @@ internal sealed class MerkleAnswers(IStorageEngine engine, MerkleLeaves leaves, 
     /// <summary>The most entries that one reply may read to compute hashes: a few leaves' worth.</summary>
     private const long HashedEntriesMax = 8_192;
 
-    /// <summary>The leaves with an unknown hash in as many of the ranges as a budget of entries covers.</summary>
-    public List<LeafView> UnknownLeaves(IReadOnlyList<KeyRange> ranges, long budget)
+    /// <summary>The leaves to read whole, in as many of the ranges as a budget of entries covers.</summary>
+    /// <param name="withSummed">Whether to read summed leaves as well as dirty ones.</param>
+    public List<LeafView> LeavesToRead(IReadOnlyList<KeyRange> ranges, bool withSummed, long budget)
     {
         var views = new List<LeafView>();
         var chosen = new HashSet<Leaf>();
         foreach (var range in ranges)
         {
             var before = views.Count;
-            foreach (var view in leaves.Survey.Unknown(range.Lower, range.Upper).Where(view => chosen.Add(view.Leaf)))
+            foreach (var view in leaves.Survey.Overlapping(range.Lower, range.Upper).Where(IsToRead))
             {
                 views.Add(view);
                 budget -= view.EstimatedEntries;
@@ -36,9 +37,10 @@ internal sealed class MerkleAnswers(IStorageEngine engine, MerkleLeaves leaves, 
         }
 
         return views;
+
+        bool IsToRead(LeafView view) => (!view.Record.HasHash || (withSummed && view.State == LeafState.Summed)) && chosen.Add(view.Leaf);
     }
 
-    /// <summary>Hashes ranges. Tracked leaves must have been updated since the request arrived.</summary>
     public RangeHashes Hash(in TreeRequestHead head, IReadOnlyList<KeyRange> ranges)
     {
         var hashes = new RangeHash[ranges.Count];
@@ -53,10 +55,11 @@ internal sealed class MerkleAnswers(IStorageEngine engine, MerkleLeaves leaves, 
                 continue;
             }
 
-            var (hash, count, hasRecent) = (sum.Hash, sum.Count, !head.WithRecent && sum.LastBatch > leaves.SettledBatch);
+            var (hash, count) = (sum.Record.Sum.Hash, leaves.EstimateEntries(sum.Leaves, sum.Record.Sum.Count, sum.Record.Writes));
+            var hasRecent = !head.WithRecent && sum.LastBatch > leaves.SettledBatch;
             if (TryRead(head, ranges[i], unread, ref hash, ref count, ref hasRecent, ref rowsRead))
             {
-                hashes[i] = new RangeHash(true, hash, count, hasRecent);
+                hashes[i] = new RangeHash(true, hash, count, hasRecent, sum.Record.State == LeafState.Summed, sum.AwaitsCheck);
             }
         }
 

@@ -38,8 +38,8 @@ public sealed class MerkleHandler(
         ReplyStatus status;
         try
         {
-            var answer = verb == Verb.TreeHash
-                ? TryHashAsync(TreeHashRequest.Read(body), deadline, destination)
+            var answer = verb is Verb.TreeHash or Verb.TreeRehash
+                ? TryHashAsync(TreeHashRequest.Read(body), verb == Verb.TreeRehash, deadline, destination)
                 : TryOnPoolAsync(deadline, () => Write(verb, body, destination));
             var rest = await answer;
             status = rest is null ? ReplyStatus.Overloaded : ReplyStatus.Ok;
@@ -70,21 +70,19 @@ public sealed class MerkleHandler(
     /// Hashes the store as it is when the request arrives. Both replicas get it at about the same time, so they differ only by the writes
     /// that are in flight. An older hash would also hide writes that the exchange must vouch for.
     /// </summary>
-    private async Task<TimeSpan?> TryHashAsync(TreeHashRequest request, long deadline, ArrayBufferWriter<byte> destination)
+    /// <param name="isAnew">Whether to replace the sums of the ranges' leaves with the hashes of their rows first.</param>
+    private async Task<TimeSpan?> TryHashAsync(TreeHashRequest request, bool isAnew, long deadline, ArrayBufferWriter<byte> destination)
     {
-        var update = clientsFirst.Begin();
-        if (await hasher.TryUpdateAsync(() => _answers.UnknownLeaves(request.Ranges, RehashedMax), RehashedMax) is not { } rehashed)
-        {
-            return null;
-        }
-
-        // Logged keys are applied with or without this request, so only a rehash earns clients a pause.
-        var rest = rehashed.RowsRead > 0 ? clientsFirst.End(update) : TimeSpan.Zero;
+        var work = clientsFirst.Begin();
+        var rehashed = await hasher.RehashAsync(() => _answers.LeavesToRead(request.Ranges, isAnew, RehashedMax), RehashedMax);
+        var rest = rehashed.RowsRead > 0 ? clientsFirst.End(work) : TimeSpan.Zero;
         var restAfterSum = await TryOnPoolAsync(deadline, () =>
         {
             var hashes = _answers.Hash(request.Head, request.Ranges);
             counters.RowsRead.Add(hashes.RowsRead);
-            (hashes with { RowsRead = Math.Min(hashes.RowsRead + rehashed.RowsRead, Limits.TreeRowsReadMax) }).Write(destination);
+            var rowsRead = Math.Min(hashes.RowsRead + rehashed.RowsRead, Limits.TreeRowsReadMax);
+            new RangeHashes(hashes.Hashes, rowsRead) { Replaced = isAnew ? [.. rehashed.Sums.Take(Limits.TreeRangesMax)] : [] }
+                .Write(destination);
         });
         return restAfterSum < rest ? rest : restAfterSum;
     }

@@ -9,8 +9,7 @@ using Microsoft.Extensions.Logging;
 namespace Coterie.Replica.Merkle;
 
 /// <summary>
-/// Keeps a node's Merkle trees current in the background: updates, saves, verifies and joins leaves, and deletes dropped tables. Leaves of
-/// leader-based tables are never hashed; they are only split when they grow, so that a sweep need not read the whole table.
+/// Keeps a node's Merkle trees current in the background: reads dirty leaves, joins and verifies leaves, and deletes dropped tables.
 /// </summary>
 public sealed class MerkleTreeBuilder(
     IStorageEngine engine,
@@ -25,11 +24,11 @@ public sealed class MerkleTreeBuilder(
     MerkleCounters counters,
     ILogger<MerkleTreeBuilder> logger) : BackgroundLoop
 {
-    /// <summary>The most hashes saved in one write, since clients' writes wait behind it.</summary>
-    private const int LeavesPerSave = 256;
+    /// <summary>The entries that are read at once. A longer step would compete with clients' requests for tens of milliseconds.</summary>
+    private const int EntriesPerStep = 1_024;
 
     private readonly LeafJoiner _joiner = new(engine, writer, leaves);
-    private readonly CleanLeaves _clean = new CleanLeaves(leaves.Survey, options, time);
+    private readonly LeafChecks _checks = new(engine, leaves, hasher, options, time, counters);
 
     protected override async Task RunAsync()
     {
@@ -39,80 +38,31 @@ public sealed class MerkleTreeBuilder(
             await Task.Delay(time.UntilNext(hasWork ? options.Interval : options.RestInterval), time, Stopping);
             leaves.Tick();
             await ForgetDeadTablesAsync();
-            hasWork = await UpdateAsync();
-            await SaveAsync();
+            hasWork = await ReadDirtyAsync();
             hasWork |= await _joiner.StepAsync();
-            hasWork |= await ReadCleanAsync();
+            hasWork |= await _checks.StepAsync(Stopping);
         }
     }
 
-    /// <returns>Whether any leaf had to be read whole.</returns>
-    private async Task<bool> UpdateAsync()
+    /// <summary>Reads as many dirty leaves as one interval allows. Returns whether there were any.</summary>
+    private async Task<bool> ReadDirtyAsync()
     {
         var budget = (long)(options.RowsPerSecond * options.Interval.TotalSeconds);
-        var update = hasher.TryUpdateAsync(
-            () => leaves.TakeDirty(budget, table => !tables.IsLeaderBased(new StorageId(table))), budget, clientsFirst);
-        return await update is not { } rehashed || rehashed.Tried > 0;
-    }
-
-    /// <summary>Stores the hashes of tracked leaves, so that a crash does not make the node read them whole.</summary>
-    private async Task SaveAsync()
-    {
-        foreach (var some in leaves.Tracker.Unsaved().Chunk(LeavesPerSave))
+        var (left, began) = (budget, time.GetTimestamp());
+        while (left > 0 && time.GetElapsedTime(began) < options.RestInterval)
         {
-            var save = new LeafSave(leaves, some);
-            if (!writer.TryEnqueue(save) || await save.Done != WriteResult.Durable)
+            var work = clientsFirst.Begin();
+            var step = await hasher.RehashAsync(() => leaves.TakeDirty(Math.Min(left, EntriesPerStep)), left);
+            if (step is { Cost: 0, Hashed: 0 })
             {
-                return;
+                break;
             }
 
-            counters.LeavesHashed.Add(save.Saved);
-        }
-    }
-
-    private async Task<bool> ReadCleanAsync()
-    {
-        var views = _clean.Take();
-        foreach (var view in views)
-        {
-            if (!Stopping.IsCancellationRequested && !tables.IsLeaderBased(TableOf(view)))
-            {
-                await TryCheckAsync(view);
-            }
+            left -= step.Cost + step.Hashed;
+            await Task.Delay(clientsFirst.End(work), time, Stopping);
         }
 
-        return _clean.IsInPass;
-    }
-
-    private static StorageId TableOf(LeafView view) => new(MerkleLeaves.TableOf(view.Start));
-
-    private async Task TryCheckAsync(LeafView view)
-    {
-        if (await hasher.TryReadAsync(engine, view, long.MaxValue) is not { } reading)
-        {
-            return;
-        }
-
-        counters.CleanLeavesRead.Increment();
-        var sum = reading.Contents.Aggregate(LeafSum.Empty, static (total, content) => total.Plus(content.Sum));
-        var isHashRight = sum.Hash == view.Hash && sum.Count == view.Count;
-
-        // Up to 0.10.0, a sweep could keep a partition's deletion and record the leaf as having none.
-        if (isHashRight && sum.OldestPurgeable >= view.OldestPurgeable)
-        {
-            return;
-        }
-
-        // Unless a write explains the difference, the stored hash is wrong. It is replaced either way, since differences never correct it.
-        if (!view.IsClean || view.Leaf.LastBatch != view.LastBatch)
-        {
-            leaves.Tracker.Abandon(view.Leaf, LeafState.Tracked);
-        }
-        else if (await hasher.TryUpdateAsync(() => [view], long.MaxValue) is { Hashed: > 0 } && !isHashRight)
-        {
-            counters.LeavesWrong.Increment();
-            ReplicaLog.LeafWrong(logger, Convert.ToHexString(view.Start), view.Count, reading.RowsRead);
-        }
+        return left < budget;
     }
 
     private async Task ForgetDeadTablesAsync()

@@ -7,12 +7,12 @@ public sealed record TreeOptions
     public int RowsPerSecond { get; init; } = 50_000;
 
     /// <summary>
-    /// The number of entries per second that a node rereads to verify the hashes of clean leaves; 0 disables this. At 500, a million
+    /// The number of entries per second that a node rereads to verify and count leaves; 0 disables this. At 500, a million
     /// entries take half an hour, and 300 million a week.
     /// </summary>
     public int CleanRowsPerSecond { get; init; } = 500;
 
-    /// <summary>The minimum interval between two verification passes over all clean leaves.</summary>
+    /// <summary>The minimum interval between two verification passes over all leaves.</summary>
     public TimeSpan CleanPassMin { get; init; } = TimeSpan.FromHours(1);
 
     /// <summary>The interval between checks for leaves to read while there is work.</summary>

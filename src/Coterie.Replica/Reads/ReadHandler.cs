@@ -90,7 +90,7 @@ public sealed class ReadHandler : IRequestHandler
             return;
         }
 
-        work.Begin(request.Body, request.Reply, request.Deadline);
+        work.Begin(request.Body, request.Reply, request.Deadline, isShort: tryInline);
         if (_engine.TrySchedule(work))
         {
             _counters.ReadsScheduled.Increment();

@@ -19,8 +19,11 @@ internal sealed class ReadWork(ReadHandler owner, IStorageEngine engine, ReadSou
     private ReplyTo _reply;
     private long _deadline;
 
-    public void Begin(ReadOnlySpan<byte> body, ReplyTo reply, long deadline)
+    public bool IsShort { get; private set; }
+
+    public void Begin(ReadOnlySpan<byte> body, ReplyTo reply, long deadline, bool isShort = false)
     {
+        IsShort = isShort;
         _body.Write(body);
         _reply = reply;
         _deadline = deadline;

@@ -4,6 +4,7 @@ using Coterie.Model.Formats;
 using Coterie.Model.Metadata;
 using Coterie.Model.Schema;
 using Coterie.Replica.Tables;
+using Coterie.Storage.Merkle;
 
 namespace Coterie.Replica;
 
@@ -34,6 +35,11 @@ public sealed class LiveTables(IMetadataView metadata)
 
     /// <summary>Whether the table is replicated by a Raft log, in which case it has no Merkle hashes.</summary>
     public bool IsLeaderBased(StorageId table) => Current().Tables.TryGetValue(table.Value, out var known) && known.IsLeaderBased;
+
+    /// <summary>Members of a Raft group do not compare hashes of leaves, and 0.13.0 would take a summed one for that of the rows.</summary>
+    public LeafUpkeep UpkeepOf(uint table) => IsLeaderBased(new StorageId(table)) ? LeafUpkeep.None
+        : FormatLevel >= LeafRecord.SummedSince ? LeafUpkeep.Summing
+        : LeafUpkeep.Reading;
 
     /// <summary>The non-frozen list columns of a leader-based table; empty for any other table.</summary>
     public IReadOnlySet<ColumnId> ListsOf(StorageId table) => Current().Tables.TryGetValue(table.Value, out var known) && known.IsLeaderBased ? known.Schema.Lists : FrozenSet<ColumnId>.Empty;

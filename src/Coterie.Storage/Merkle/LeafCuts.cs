@@ -1,5 +1,4 @@
 using Coterie.Model.Keys;
-using Coterie.Model.Rows;
 
 namespace Coterie.Storage.Merkle;
 
@@ -13,7 +12,7 @@ internal sealed class LeafCuts
     public void Note(Leaf leaf, ReadOnlySpan<byte> recordKey, int bits)
     {
         var key = DataKey.RowOf(recordKey);
-        if (!EntryHash.StartsLeaf(EntryHash.OfKey(key), bits) || key.SequenceEqual(leaf.Start))
+        if (!leaf.IsSplitBy(key, bits))
         {
             return;
         }
@@ -27,13 +26,14 @@ internal sealed class LeafCuts
     }
 
     /// <summary>Returns the leaves to split, each with its replacements, and resets the collected split points.</summary>
-    public List<(Leaf Old, IReadOnlyList<Leaf> New)> Take()
+    public List<(Leaf Old, IReadOnlyList<Leaf> New)> Take(LeafChanges changes)
     {
         var cut = new List<(Leaf Old, IReadOnlyList<Leaf> New)>();
         foreach (var (old, starts) in _starts)
         {
-            var entries = (old.Count + old.WritesSince) / (starts.Count + 1);
-            cut.Add((old, [.. starts.Prepend(old.Start).Select(start => Leaf.Dirty(start, old.OldestPurgeable, entries))]));
+            var whole = changes.RecordOf(old);
+            var part = LeafRecord.Dirty(whole.Sum.OldestPurgeable, (whole.Sum.Count + whole.Writes) / (starts.Count + 1));
+            cut.Add((old, [.. starts.Prepend(old.Start).Select(start => new Leaf(start, part))]));
         }
 
         _starts.Clear();

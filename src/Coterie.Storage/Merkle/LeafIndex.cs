@@ -31,12 +31,12 @@ internal sealed class LeafIndex
         if (_chunks.Count == 0)
         {
             _chunks.Add(new Chunk());
-            _chunks[0].Insert(0, [Leaf.Dirty(first)]);
+            _chunks[0].Insert(0, [new Leaf(first, LeafRecord.Dirty())]);
         }
         else if (!_chunks[0][0].Start.AsSpan().SequenceEqual(first))
         {
             // The first leaf's record was lost or damaged, so its range is hashed again.
-            _chunks[0].Insert(0, [Leaf.Dirty(first)]);
+            _chunks[0].Insert(0, [new Leaf(first, LeafRecord.Dirty())]);
         }
 
         foreach (var leaf in All())
@@ -54,8 +54,8 @@ internal sealed class LeafIndex
     /// <summary>The number of the last batch that changed the table or its leaves; 0 if none has since the node started.</summary>
     public long LastBatch { get; set; }
 
-    /// <summary>The number of writes in the current period of <see cref="LeafHeat"/>.</summary>
-    public long WritesInPeriod { get; set; }
+    /// <summary>How often a leaf has been set to await a check: see <see cref="LeafView.AwaitsCheck"/>.</summary>
+    public long Checks { get; set; }
 
     public Leaf First => _chunks[0][0];
 

@@ -1,8 +1,8 @@
 namespace Coterie.Storage.Merkle;
 
 /// <summary>
-/// Joins adjacent Merkle leaves into one, without reading rows. The result is clean if all of them are; otherwise it is rehashed. Nothing
-/// happens if one of them has been replaced meanwhile.
+/// Joins adjacent Merkle leaves into one by adding their hashes, without reading rows. Nothing happens if one of them has been replaced
+/// meanwhile.
 /// </summary>
 public sealed class LeafJoin(MerkleLeaves leaves, IReadOnlyList<Leaf> adjacent) : LeafRecordsWrite(leaves, adjacent.Count)
 {
@@ -14,21 +14,13 @@ public sealed class LeafJoin(MerkleLeaves leaves, IReadOnlyList<Leaf> adjacent) 
             return;
         }
 
-        var first = adjacent[0];
-        var sum = adjacent.Aggregate(LeafSum.Empty, static (total, leaf) => total.Plus(leaf.Sum));
-        var joined = Leaf.Clean(first.Start, sum);
-        joined.LastBatch = adjacent.Max(static leaf => leaf.LastBatch);
-        if (adjacent.Any(leaf => !leaf.IsClean || leaf.IsUpdating))
-        {
-            joined.SetState(LeafState.Unknown);
-        }
-
-        joined.PutRecord(batch);
-        Leaves.Replace(first, [joined]);
+        var record = adjacent.Select(Leaves.RecordOf).Aggregate(static (total, next) => total.Plus(next));
+        var joined = new Leaf(adjacent[0].Start, record) { LastBatch = adjacent.Max(static leaf => leaf.LastBatch) };
+        Leaves.Replace(adjacent[0], [joined], batch);
         foreach (var leaf in adjacent.Skip(1))
         {
             batch.Delete(StorageArea.Trees, leaf.Start);
-            Leaves.Replace(leaf, []);
+            Leaves.Replace(leaf, [], batch);
         }
     }
 }

@@ -25,7 +25,7 @@ internal sealed partial class LeafLoading(IStorageEngine engine, ILogger logger)
             }
 
             table = next;
-            leaves.Add(Decode(cursor.Key, cursor.Value));
+            leaves.Add(new Leaf(cursor.Key.ToArray(), Decode(cursor.Key, cursor.Value)));
         }
 
         if (leaves.Count > 0)
@@ -49,23 +49,23 @@ internal sealed partial class LeafLoading(IStorageEngine engine, ILogger logger)
         }
 
         // Up to 0.10.0, a node that gave up a table's whole ring kept the hashes of the removed rows.
-        foreach (var leaf in empty.SelectMany(table => tables[table].All()).Where(static leaf => leaf.Count > 0))
+        foreach (var leaf in empty.SelectMany(table => tables[table].All()).Where(static leaf => leaf.Record.Sum.Count > 0))
         {
-            leaf.SetState(LeafState.Unknown);
+            leaf.Record = leaf.Record with { State = LeafState.Unknown };
         }
     }
 
-    private Leaf Decode(ReadOnlySpan<byte> start, ReadOnlySpan<byte> record)
+    private LeafRecord Decode(ReadOnlySpan<byte> start, ReadOnlySpan<byte> record)
     {
         try
         {
-            return Leaf.Decode(start, record);
+            return LeafRecord.Read(record);
         }
         catch (MalformedDataException exception)
         {
             Damaged++;
             LogDamaged(Convert.ToHexString(start), exception.Message);
-            return Leaf.Dirty(start.ToArray());
+            return LeafRecord.Dirty();
         }
     }
 

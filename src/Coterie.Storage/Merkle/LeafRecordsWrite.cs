@@ -17,7 +17,9 @@ public abstract class LeafRecordsWrite(MerkleLeaves leaves, int records) : Await
     public sealed override void AppendTo(StorageBatch batch) => leaves.Defer(this);
 
     /// <summary>Adds the records. Runs on the writer loop, under the leaves' lock.</summary>
-    internal abstract void Decide(StorageBatch batch);
+    internal virtual void Decide(StorageBatch batch)
+    {
+    }
 
     /// <summary>Called once the batch is durable. Like <see cref="Decide"/>, it runs on the writer loop, under the leaves' lock.</summary>
     internal virtual void OnDurable()

@@ -1,17 +1,17 @@
 namespace Coterie.Storage.Merkle;
 
-/// <summary>How much is known about a Merkle leaf's hash. Only a clean leaf has its hash on disk; all others count as dirty.</summary>
+/// <summary>What a Merkle leaf's hash stands for.</summary>
 public enum LeafState : byte
 {
-    /// <summary>The hash can only be found by reading the whole leaf.</summary>
+    /// <summary>The leaf has no hash until it is read whole. It is also called dirty.</summary>
     Unknown = 0,
 
-    /// <summary>The whole leaf is being read from a snapshot, and the keys written since are logged.</summary>
-    Rehashing,
+    /// <summary>
+    /// The hash is that of the leaf's entries when it was last read, plus those of all later writes. Equal hashes still mean equal entries,
+    /// but equal entries can have different hashes.
+    /// </summary>
+    Summed,
 
-    /// <summary>The hash is right except for the logged keys: see <see cref="LeafTracker"/>.</summary>
-    Tracked,
-
-    /// <summary>The hash matches the leaf's entries, in memory and on disk.</summary>
+    /// <summary>The hash is that of the leaf's entries.</summary>
     Clean,
 }

@@ -4,8 +4,11 @@ using Coterie.Model.Time;
 
 namespace Coterie.Storage.Merkle;
 
-/// <summary>The hash and statistics of a set of entries, or the difference between two sets.</summary>
-/// <param name="OldestPurgeable">A lower bound: see <see cref="Leaf.OldestPurgeable"/>. Subtracting entries does not raise it.</param>
+/// <summary>The hash and statistics of a set of entries.</summary>
+/// <param name="OldestPurgeable">
+/// A lower bound (milliseconds) on the creation or expiry time of the purgeable data. <see cref="long.MaxValue"/> if there is none;
+/// <see cref="long.MinValue"/> if unknown.
+/// </param>
 /// <param name="Tombstones">The number of entries with a tombstone or an expired cell.</param>
 public readonly record struct LeafSum(UInt128 Hash, long Count, long OldestPurgeable, long Tombstones)
 {
@@ -27,6 +30,4 @@ public readonly record struct LeafSum(UInt128 Hash, long Count, long OldestPurge
 
     public LeafSum Plus(in LeafSum other) =>
         new(Hash + other.Hash, Count + other.Count, Math.Min(OldestPurgeable, other.OldestPurgeable), Tombstones + other.Tombstones);
-
-    public LeafSum Minus(in LeafSum other) => new(Hash - other.Hash, Count - other.Count, OldestPurgeable, Tombstones - other.Tombstones);
 }

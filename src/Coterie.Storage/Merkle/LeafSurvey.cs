@@ -51,26 +51,25 @@ public sealed class LeafSurvey
     }
 
     /// <summary>
-    /// Sums the clean and tracked leaves that lie wholly within the range. A tracked leaf lacks the writes whose keys are still logged.
-    /// Lists the other leaves, which the caller must read. Returns false if those have more than an estimated
-    /// <paramref name="entriesMax"/> entries.
+    /// Sums the leaves that have a hash and lie wholly within the range. Lists the other leaves, which the caller must read. Returns false
+    /// if those have more than an estimated <paramref name="entriesMax"/> entries.
     /// </summary>
     public bool TrySummarize(byte[] lower, byte[] upper, long entriesMax, out RangeSum sum, List<LeafView> unread)
     {
-        sum = default;
+        sum = RangeSum.Empty;
         var entries = 0L;
         var passed = lower;
         foreach (var view in Walk(_indexOf, lower, upper))
         {
             var isWhole = passed.AsSpan().SequenceCompareTo(view.Start) <= 0 && upper.AsSpan().SequenceCompareTo(view.End) >= 0;
-            if (view.HasHash && isWhole)
+            if (view.Record.HasHash && isWhole)
             {
-                sum = new RangeSum(sum.Hash + view.Hash, sum.Count + view.Count, Math.Max(sum.LastBatch, view.LastBatch));
+                sum = sum.Plus(view);
             }
             else
             {
                 // A part of a large leaf may be small.
-                entries += Math.Min(view.Count + view.WritesSince, isWhole ? long.MaxValue : 1 << EntryHash.LeafBitsMin);
+                entries += Math.Min(view.Sum.Count + view.Record.Writes, isWhole ? long.MaxValue : 1 << EntryHash.LeafBitsMin);
                 unread.Add(passed.AsSpan().SequenceCompareTo(view.Start) > 0 ? view with { Start = passed } : view);
                 if (entries > entriesMax)
                 {
@@ -84,9 +83,8 @@ public sealed class LeafSurvey
         return true;
     }
 
-    /// <summary>The leaves with an unknown hash that overlap the range, in order.</summary>
-    public IEnumerable<LeafView> Unknown(byte[] lower, byte[] upper) =>
-        Walk(_indexOf, lower, upper).Where(static view => view.State == LeafState.Unknown);
+    /// <summary>The leaves that overlap the range, in order.</summary>
+    public IEnumerable<LeafView> Overlapping(byte[] lower, byte[] upper) => Walk(_indexOf, lower, upper);
 
     /// <summary>The leaf of this key and those that follow it in its table, up to this many.</summary>
     public List<LeafView> From(byte[] key, int max) =>
@@ -141,22 +139,22 @@ public sealed class LeafSurvey
 
     /// <summary>Up to max leaves of the range that may have purgeable data older than the horizon (milliseconds).</summary>
     public List<LeafView> Unswept(byte[] lower, byte[] upper, long horizon, int max) =>
-        [.. Walk(_indexOf, lower, upper).Where(view => view.OldestPurgeable < horizon).Take(max)];
+        [.. Walk(_indexOf, lower, upper).Where(view => view.Sum.OldestPurgeable < horizon).Take(max)];
 
-    /// <summary>The table's clean and tracked leaves from this key on, in order, until their entries reach the limit.</summary>
+    /// <summary>The table's leaves with a hash from this key on, in order, until their entries reach the limit.</summary>
     public List<LeafView> HashedFrom(byte[] from, long entriesMax)
     {
         var views = new List<LeafView>();
         var entries = 0L;
         foreach (var view in Walk(_tables.GetValueOrDefault, from, MerkleLeaves.EndOfTable(BinaryPrimitives.ReadUInt32BigEndian(from))))
         {
-            if (!view.HasHash || view.Start.AsSpan().SequenceCompareTo(from) < 0)
+            if (!view.Record.HasHash || view.Start.AsSpan().SequenceCompareTo(from) < 0)
             {
                 continue;
             }
 
             views.Add(view);
-            entries += view.Count;
+            entries += view.EstimatedEntries;
             if (entries >= entriesMax)
             {
                 break;
@@ -168,7 +166,7 @@ public sealed class LeafSurvey
 
     /// <summary>The current versions of the range's leaves, for an optimistic write that applies only if they stay unchanged.</summary>
     public LeafBasis BasisOf(byte[] lower, byte[] upper) =>
-        new([.. Walk(_indexOf, lower, upper).Select(static view => (view.Leaf, view.LastBatch))]);
+        new([.. Walk(_indexOf, lower, upper)]);
 
     private IEnumerable<LeafView> Walk(Func<uint, LeafIndex?> indexOf, byte[] lower, byte[] upper)
     {
@@ -220,5 +218,12 @@ public sealed class LeafSurvey
     }
 }
 
-/// <summary>The sum of some leaves, and the number of the last batch that wrote to one of them.</summary>
-public readonly record struct RangeSum(UInt128 Hash, long Count, long LastBatch);
+/// <summary>The sum of some leaves' records, and the number of the last batch that wrote to one of them.</summary>
+/// <param name="AwaitsCheck">See <see cref="LeafView.AwaitsCheck"/>.</param>
+public readonly record struct RangeSum(int Leaves, LeafRecord Record, long LastBatch, bool AwaitsCheck)
+{
+    public static RangeSum Empty => new(0, new LeafRecord(LeafState.Clean, LeafSum.Empty), 0, false);
+
+    internal RangeSum Plus(in LeafView leaf) =>
+        new(Leaves + 1, Record.Plus(leaf.Record), Math.Max(LastBatch, leaf.LastBatch), AwaitsCheck || leaf.AwaitsCheck);
+}

@@ -7,12 +7,14 @@ using Microsoft.Extensions.Logging;
 
 namespace Coterie.Storage.Merkle;
 
-/// <summary>The Merkle tree leaves of all tables. They are updated in the writer loop, so that each write and its leaf's dirty mark commit atomically. See
-/// docs/decisions/0004-trees.md.</summary>
-/// <remarks>Invariant: a leaf that is clean on disk has a hash that matches its entries on disk. A write to a clean leaf marks it dirty in the same batch. A
-/// leaf is marked clean only if no batch, including the current one, has written to it since it was hashed, except for writes that the new hash includes. If a
-/// later optimistic write in the same batch (such as a repeated sweep) changes the leaf, the leaves that replace it are marked dirty again. If a batch is
-/// rejected for lack of space, its dirty marks are undone in memory, so that the next write stores them again.</remarks>
+/// <summary>
+/// The Merkle tree leaves of all tables. They are updated in the writer loop, so that each write and its leaf's record commit atomically.
+/// See docs/decisions/0004-trees.md.
+/// </summary>
+/// <remarks>
+/// Invariant, in memory and on disk: a leaf's hash is that of some multiset of rows whose merge is the leaf's content. So only an ordinary
+/// merge is added to a hash. Any other change makes the leaf dirty, unless it supplies the hash of the entries that it leaves.
+/// </remarks>
 public sealed class MerkleLeaves
 {
     private const int TableBytes = sizeof(uint);
@@ -22,16 +24,17 @@ public sealed class MerkleLeaves
     private readonly RecentWrites _recent;
     private readonly RehashQueue _unknown;
     private readonly LeafLoading _loading;
-    private readonly int _leavesMax;
+    private readonly MerkleLeavesOptions _options;
+    private readonly long _start;
 
     // The state of the batch being filled. Used only on the writer loop.
     private readonly List<OptimisticWrite> _deferred = [];
     private readonly List<LeafRecordsWrite> _recordWrites = [];
-    private readonly List<Leaf> _marked = [];
     private readonly List<(LeafIndex Index, Leaf Old, IReadOnlyList<Leaf> New)> _replaced = [];
-    private readonly LeafUpdates _updates = new();
+    private readonly LeafChanges _changes = new();
+    private readonly MergedOperands _merged = new();
     private readonly LeafCuts _cuts = new();
-    private readonly long _start;
+    private LeafSnapshot? _reading;
     private LeafIndex? _last;
     private long _filled;
     private long _committed;
@@ -43,10 +46,9 @@ public sealed class MerkleLeaves
         _recent = new RecentWrites(time, options.RecentWindow, options.RecentMax);
         _unknown = new RehashQueue(_tables);
         _loading = new LeafLoading(engine, logger);
-        _leavesMax = options.LeavesMax;
+        _options = options;
         _start = time.GetUtcNow().Ticks;
         Survey = new LeafSurvey(_lock, _tables, IndexOf);
-        Tracker = new LeafTracker(engine, _lock, _tables, _unknown, options.LoggedBytesMax);
     }
 
     /// <summary>The last durable and visible batch. A leaf written by a later batch must not be hashed yet.</summary>
@@ -64,14 +66,15 @@ public sealed class MerkleLeaves
     /// <summary>Queries the leaves from outside the writer loop.</summary>
     public LeafSurvey Survey { get; }
 
-    public LeafTracker Tracker { get; }
+    /// <summary>Returns how a table's leaves are kept current. It is called for each write, under the leaves' lock.</summary>
+    public Func<uint, LeafUpkeep> UpkeepOf { get; set; } = static _ => LeafUpkeep.Reading;
 
     /// <summary>Loads the leaves from disk. Call it before the writer starts.</summary>
     /// <exception cref="StorageCorruptException">The data on disk is corrupt.</exception>
     public void Load()
     {
         _loading.Load(_tables);
-        foreach (var leaf in _tables.Values.SelectMany(static index => index.All()).Where(static leaf => !leaf.IsClean))
+        foreach (var leaf in _tables.Values.SelectMany(static index => index.All()))
         {
             _unknown.Add(leaf);
         }
@@ -87,7 +90,7 @@ public sealed class MerkleLeaves
             var before = Bits;
             var entries = _tables.Values.Select(static index => index.Totals.Describe())
                 .Sum(static table => Math.Max(table.Entries, (table.Dirty - 1L) << EntryHash.LeafBitsMin));
-            while (entries >> Bits > _leavesMax)
+            while (entries >> Bits > _options.LeavesMax)
             {
                 Bits++;
             }
@@ -95,6 +98,18 @@ public sealed class MerkleLeaves
             return Bits > before;
         }
     }
+
+    public long EstimateEntries(uint table)
+    {
+        var described = Survey.Describe(table);
+        return EstimateEntries(described.Leaves, described.Entries, described.Writes);
+    }
+
+    /// <summary>
+    /// Estimates the entries of some leaves. Each write since they were counted may have added one. The leaves' starts are a sample of the
+    /// keys, and show how many did.
+    /// </summary>
+    public long EstimateEntries(int leaves, long counted, long writes) => Math.Clamp((long)leaves << Bits, counted, counted + writes);
 
     /// <summary>Ages the record of recent writes. Called about once a second.</summary>
     public void Tick()
@@ -105,21 +120,17 @@ public sealed class MerkleLeaves
             {
                 Volatile.Write(ref _settled, _filledBefore);
                 _filledBefore = _filled;
-                _unknown.Period++;
-                foreach (var index in _tables.Values)
-                {
-                    index.WritesInPeriod = 0;
-                }
             }
         }
     }
 
-    /// <summary>The number of the last batch that changed each table, for the tables without recent writes.</summary>
+    /// <summary>For each table without recent writes, a number that rises whenever its replicas should be compared again.</summary>
     public TableMarks Marks()
     {
         using (_lock.Enter())
         {
-            return new TableMarks(_start, _tables.Where(table => table.Value.LastBatch <= _settled).ToDictionary(static table => table.Key, static table => table.Value.LastBatch));
+            var idle = _tables.Values.Where(index => index.LastBatch <= _settled);
+            return new TableMarks(_start, idle.ToDictionary(static index => index.Table, static index => index.LastBatch + index.Checks));
         }
     }
 
@@ -136,16 +147,14 @@ public sealed class MerkleLeaves
     }
 
     /// <summary>
-    /// Takes leaves with an unknown hash that are due to be read: those that are not hot (<see cref="LeafHeat"/>), and those that are far
-    /// too large. Each is handed out once; a caller that cannot hash it gives it back with <see cref="LeafTracker.Abandon"/>.
+    /// Takes dirty leaves that are due to be read (<see cref="LeafUpkeep"/>). Each is handed out once, for a <see cref="LeafSnapshot"/>.
     /// </summary>
     /// <param name="entriesMax">The approximate limit on the total number of entries.</param>
-    /// <param name="isCompared">Whether a table's hashes are needed. If not, only oversized leaves are taken, to be split.</param>
-    public List<LeafView> TakeDirty(long entriesMax, Func<uint, bool> isCompared)
+    public List<LeafView> TakeDirty(long entriesMax)
     {
         using (_lock.Enter())
         {
-            return _unknown.Take(entriesMax, isCompared, _settled, Bits);
+            return _unknown.Take(entriesMax, UpkeepOf, _settled, Bits);
         }
     }
 
@@ -173,7 +182,25 @@ public sealed class MerkleLeaves
     {
         using (_lock.Enter())
         {
-            leaf.SetOldest(Math.Min(oldest, leaf.OldestNoted));
+            leaf.Record = leaf.Record with { Sum = leaf.Record.Sum with { OldestPurgeable = Math.Min(oldest, leaf.OldestNoted) } };
+        }
+    }
+
+    /// <summary>Takes the counts, but not the hash, from a reading of a summed leaf. They are stored with the leaf's next write.</summary>
+    /// <param name="awaitsCheck">True to have the next comparison of replicas verify the leaf.</param>
+    public void Recount(in LeafView view, in LeafSum read, bool awaitsCheck)
+    {
+        using (_lock.Enter())
+        {
+            if (view.Leaf is not { Record: { State: LeafState.Summed } record, IsInIndex: true } leaf)
+            {
+                return;
+            }
+
+            var sum = record.Sum with { Count = read.Count, Tombstones = read.Tombstones };
+            leaf.Record = record with { Sum = sum, Writes = record == view.Record ? 0 : Math.Max(1, record.Writes - view.Record.Writes) };
+            leaf.AwaitsCheck |= awaitsCheck;
+            IndexOf(TableOf(leaf.Start)).Checks += awaitsCheck ? 1 : 0;
         }
     }
 
@@ -210,31 +237,59 @@ public sealed class MerkleLeaves
     /// <summary>The successor of a current leaf; null if it is the last. For writes that are being decided.</summary>
     internal Leaf? After(Leaf leaf) => IndexOf(TableOf(leaf.Start)).After(leaf);
 
-    /// <summary>Replaces a leaf with others once the current batch is durable. For optimistic writes, on the writer loop.</summary>
-    public void Replace(Leaf old, IReadOnlyList<Leaf> leaves)
+    /// <summary>The leaf's record once the current batch is durable. For writes that are being decided.</summary>
+    internal LeafRecord RecordOf(Leaf leaf) => _changes.RecordOf(leaf);
+
+    /// <summary>Whether a merge makes a further leaf necessary. An entry without content starts none.</summary>
+    internal bool Splits(Leaf leaf, ReadOnlySpan<byte> key, in LeafSum operand) => operand.Count > 0 && leaf.IsSplitBy(key, Bits);
+
+    /// <summary>Stores other leaves, which replace a current one once the batch is durable. For writes that are being decided.</summary>
+    internal void Replace(Leaf old, IReadOnlyList<Leaf> leaves, StorageBatch batch)
     {
-        if (old.IsCurrent)
+        old.IsBeingReplaced = true;
+        _replaced.Add((IndexOf(TableOf(old.Start)), old, leaves));
+        foreach (var leaf in leaves)
         {
-            old.IsBeingReplaced = true;
-            _replaced.Add((IndexOf(TableOf(old.Start)), old, leaves));
+            leaf.Record.Put(batch, leaf.Start);
         }
     }
 
-    /// <summary>Marks a filled batch's leaves dirty, and decides its optimistic writes. Runs on the writer loop.</summary>
+    /// <summary>From now on, tells the snapshot of all changes. Called under the lock, between two batches.</summary>
+    internal List<LeafView> BeginReading(LeafSnapshot snapshot, IReadOnlyList<Leaf> chosen)
+    {
+        Check.That(_reading is null, "leaves are read from one snapshot at a time");
+        _reading = snapshot;
+        return [.. chosen.Where(static leaf => leaf.IsInIndex).Select(leaf => LeafView.Of(leaf, IndexOf(TableOf(leaf.Start)).EndOf(leaf)))];
+    }
+
+    internal void EndReading(IReadOnlyList<Leaf> chosen)
+    {
+        using (_lock.Enter())
+        {
+            _reading = null;
+            foreach (var leaf in chosen)
+            {
+                _unknown.Add(leaf);
+            }
+        }
+    }
+
+    /// <summary>Decides a filled batch's deferred writes, and adds the records of the leaves that it changes. Runs on the writer loop.</summary>
     internal void AppendMarks(StorageBatch batch)
     {
         using (_lock.Enter())
         {
-            Tracker.BeginBatch(++_filled);
+            _filled++;
             MarkFrom(batch, 0);
             foreach (var write in _deferred)
             {
                 var from = batch.Bytes;
                 write.Decide(batch, IsUnchanged(write.Basis));
-                if (write.LeafAfter is { } after)
+                if (write.SumAfter is { } sum)
                 {
-                    _updates.Add(write.Basis.Leaves[0].Leaf, after);
-                    IndexOf(TableOf(after.Start)).LastBatch = _filled;
+                    _merged.Clear();
+                    _reading?.Abandon(write.Basis.Leaves[0].Leaf);
+                    Change(write.Basis.Leaves[0].Leaf, new LeafRecord(LeafState.Clean, sum), long.MaxValue);
                 }
                 else
                 {
@@ -243,13 +298,12 @@ public sealed class MerkleLeaves
             }
 
             _deferred.Clear();
-            foreach (var (old, leaves) in _cuts.Take())
+            _changes.PutRecords(batch);
+            foreach (var (old, leaves) in _cuts.Take(_changes))
             {
-                Replace(old, leaves);
+                Replace(old, leaves, batch);
             }
 
-            MarkReplacements(batch);
-            _updates.PutRecords(batch);
             foreach (var write in _recordWrites)
             {
                 write.Decide(batch);
@@ -258,8 +312,8 @@ public sealed class MerkleLeaves
     }
 
     /// <summary>
-    /// Records the batch's keys as recent writes. Runs on the writer loop during the commit, where it adds no latency. The batch's leaves
-    /// are not hashed before <see cref="OnBatchEnded"/>.
+    /// Records the batch's keys as recent writes. Runs on the writer loop during the commit, where it adds no latency. No hash includes
+    /// the batch before <see cref="OnBatchEnded"/>.
     /// </summary>
     internal void NoteRecent(StorageBatch batch)
     {
@@ -275,11 +329,24 @@ public sealed class MerkleLeaves
         }
     }
 
-    /// <summary>Applies the batch's leaf changes if it is durable, or else undoes its marks. Runs on the writer loop.</summary>
+    /// <summary>Applies the batch's changes to the leaves if it is durable, or else drops them. Runs on the writer loop.</summary>
     internal void OnBatchEnded(bool durable)
     {
         using (_lock.Enter())
         {
+            foreach (ref readonly var change in _changes.All)
+            {
+                if (durable)
+                {
+                    CompleteChange(change.Leaf, change.Record);
+                }
+                else
+                {
+                    _merged.Clear();
+                    _reading?.Abandon(change.Leaf);
+                }
+            }
+
             foreach (var (index, old, leaves) in _replaced)
             {
                 old.IsBeingReplaced = false;
@@ -291,19 +358,26 @@ public sealed class MerkleLeaves
 
             if (durable)
             {
-                _recordWrites.ForEach(static write => write.OnDurable());
                 Volatile.Write(ref _committed, _filled);
-            }
-            else
-            {
-                _marked.ForEach(static leaf => leaf.SetState(LeafState.Clean));
+                _recordWrites.ForEach(static write => write.OnDurable());
             }
 
-            _updates.End(durable, _filled);
+            _changes.Clear();
             _recordWrites.Clear();
             _replaced.Clear();
-            _marked.Clear();
-            Tracker.EndBatch(durable);
+        }
+    }
+
+    private void CompleteChange(Leaf leaf, in LeafRecord record)
+    {
+        var hadHash = leaf.Record.HasHash;
+        leaf.Record = record;
+        leaf.AwaitsCheck &= record.State == LeafState.Summed;
+
+        // A leaf whose hash is not needed has left the queue, and returns when it must be split.
+        if (hadHash || RehashQueue.IsOversize(leaf, Bits))
+        {
+            _unknown.Add(leaf);
         }
     }
 
@@ -313,39 +387,27 @@ public sealed class MerkleLeaves
         index.LastBatch = _filled;
         foreach (var leaf in leaves)
         {
-            (leaf.LastBatch, leaf.Heat) = (Math.Max(leaf.LastBatch, old.LastBatch), old.Heat);
-            if (leaf.State == LeafState.Tracked && old.State == LeafState.Rehashing)
-            {
-                Tracker.Track(leaf);
-            }
-            else if (!leaf.IsClean)
-            {
-                _unknown.Add(leaf);
-            }
+            leaf.LastBatch = Math.Max(leaf.LastBatch, old.LastBatch);
+            _unknown.Add(leaf);
         }
     }
 
-    private static bool IsUnchanged(LeafBasis basis)
-    {
-        foreach (var (leaf, lastBatch) in basis.Leaves)
-        {
-            if (leaf.LastBatch != lastBatch || leaf.IsUpdating || !leaf.IsCurrent)
-            {
-                return false;
-            }
-        }
-
-        return true;
-    }
+    private static bool IsUnchanged(LeafBasis basis) =>
+        basis.Leaves.All(static seen => seen.Leaf.LastBatch == seen.LastBatch && seen.Leaf.IsCurrent);
 
     private void MarkFrom(StorageBatch batch, int from)
     {
-        var marked = _marked.Count;
         foreach (var item in batch.From(from))
         {
             if (item.Area != StorageArea.Data)
             {
                 continue;
+            }
+
+            var isMerge = item.Operation is BatchOperation.Merge or BatchOperation.MergeSettled;
+            if (!isMerge)
+            {
+                _merged.Clear();
             }
 
             if (item.Operation == BatchOperation.DeleteRange)
@@ -354,53 +416,61 @@ public sealed class MerkleLeaves
                 continue;
             }
 
-            var index = IndexOf(TableOf(item.Key));
-            index.LastBatch = _filled;
-            var leaf = index.Find(item.Key);
-            if (LeafHeat.IsBurst(++index.WritesInPeriod, index.Totals.Entries))
+            var leaf = IndexOf(TableOf(item.Key)).Find(item.Key);
+
+            // Copied rows are not summed: they may be ingested after their batch's records, and a crash can come in between.
+            if (item.Operation != BatchOperation.Merge || !TrySum(leaf, item.Key, item.Value))
             {
-                leaf.Heat = new LeafHeat(Level: 1, _unknown.Period);
+                MarkDirty(leaf, isMerge ? batch.OldestCreated : long.MaxValue);
             }
 
-            var isMerge = item.Operation is BatchOperation.Merge or BatchOperation.MergeSettled;
-            Mark(leaf, DataKey.RowOf(item.Key), isMerge ? batch.OldestCreated : long.MaxValue);
             if (item.Operation == BatchOperation.MergeSettled)
             {
                 _cuts.Note(leaf, item.Key, Bits);
             }
         }
+    }
 
-        for (; marked < _marked.Count; marked++)
+    /// <summary>Adds a merge operand to its leaf's hash, and to the one that the leaf is getting. Returns false if neither is kept.</summary>
+    private bool TrySum(Leaf leaf, ReadOnlySpan<byte> recordKey, ReadOnlySpan<byte> row)
+    {
+        var record = _changes.RecordOf(leaf);
+        if ((!record.HasHash && _reading?.WritesTo(leaf) is null) || UpkeepOf(TableOf(recordKey)) != LeafUpkeep.Summing)
         {
-            _marked[marked].PutDirty(batch);
+            return false;
+        }
+
+        try
+        {
+            var key = DataKey.RowOf(recordKey);
+            var operand = LeafSum.Of(key, row, now: default);
+            if (operand.Count == 0 || _merged.TryAdd(operand.Hash))
+            {
+                Change(leaf, record.AfterMerge(operand, Splits(leaf, key, operand)), operand.OldestPurgeable);
+                _reading?.Note(leaf, key, operand, _options.LaterBytesMax);
+            }
+
+            return true;
+        }
+        catch (MalformedDataException)
+        {
+            // The engine drops and counts such an operand. It must not stop the writer.
+            return false;
         }
     }
 
-    /// <summary>Marks replacement leaves dirty if the same batch also writes to the leaf that they replace, which makes their hashes stale. All the
-    /// replacements are marked, because the case is too rare to be worth finding the one that the write affects.</summary>
-    private void MarkReplacements(StorageBatch batch)
+    /// <param name="oldest">A lower bound on the purgeable times of the data that is added.</param>
+    private void MarkDirty(Leaf leaf, long oldest)
     {
-        for (var i = 0; i < _replaced.Count; i++)
-        {
-            var (index, old, leaves) = _replaced[i];
-            if (old.LastBatch != _filled)
-            {
-                continue;
-            }
+        Change(leaf, _changes.RecordOf(leaf).AfterOtherChange(oldest), oldest);
+        _reading?.Abandon(leaf);
+    }
 
-            if (leaves.Count == 0 || !leaves[0].Start.AsSpan().SequenceEqual(old.Start))
-            {
-                // The old leaf was empty, so its range was to pass to the preceding leaf, which may be clean. Put a dirty leaf in its place instead.
-                leaves = [Leaf.Dirty(old.Start, old.OldestPurgeable), .. leaves];
-                _replaced[i] = (index, old, leaves);
-            }
-
-            foreach (var leaf in leaves.Where(static leaf => leaf.State != LeafState.Tracked))
-            {
-                leaf.SetState(LeafState.Unknown);
-                leaf.PutDirty(batch);
-            }
-        }
+    private void Change(Leaf leaf, in LeafRecord record, long oldest)
+    {
+        _changes.Set(leaf, record);
+        leaf.LastBatch = IndexOf(TableOf(leaf.Start)).LastBatch = _filled;
+        leaf.OldestNoted = Math.Min(leaf.OldestNoted, oldest);
     }
 
     private void MarkRange(StorageBatch batch, byte[] lower, byte[] upper)
@@ -409,10 +479,9 @@ public sealed class MerkleLeaves
         var isDropped = lower.Length == TableBytes && DeletesLeaves(batch, lower);
         if (!isDropped && _tables.GetValueOrDefault(TableOf(lower)) is { } index)
         {
-            index.LastBatch = _filled;
             foreach (var leaf in index.Covering(lower, upper))
             {
-                Mark(leaf, key: [], long.MaxValue);
+                MarkDirty(leaf, long.MaxValue);
             }
         }
     }
@@ -428,27 +497,6 @@ public sealed class MerkleLeaves
         }
 
         return false;
-    }
-
-    /// <param name="key">The written row; empty if a range was removed.</param>
-    private void Mark(Leaf leaf, ReadOnlySpan<byte> key, long oldest)
-    {
-        if (leaf.IsClean)
-        {
-            _marked.Add(leaf);
-        }
-
-        leaf.WritesSince++;
-        var isLogged = !key.IsEmpty && Tracker.TryLog(leaf, key);
-
-        // A leaf whose hash is not needed has left the queue, and returns when it must be split.
-        if (!isLogged && (leaf.State != LeafState.Unknown || RehashQueue.IsOversize(leaf, Bits)))
-        {
-            _unknown.Add(leaf);
-        }
-
-        leaf.LastBatch = _filled;
-        leaf.NoteCreated(oldest);
     }
 
     private LeafIndex IndexOf(uint table)

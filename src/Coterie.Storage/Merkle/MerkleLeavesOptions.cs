@@ -8,8 +8,8 @@ public sealed record MerkleLeavesOptions
     /// <summary>The number of keys tracked per window.</summary>
     public int RecentMax { get; init; } = Limits.RecentKeysMax;
 
-    /// <summary>The size of the log of written keys. While it is full, a written leaf must be read whole.</summary>
-    public int LoggedBytesMax { get; init; } = 3 * 1024 * 1024;
+    /// <summary>The memory for writes to leaves that are being read. A leaf that gets a write beyond that must be read again.</summary>
+    public int LaterBytesMax { get; init; } = 3 * 1024 * 1024;
 
     /// <summary>
     /// The limit on the number of leaves of all tables. Above it, leaves become larger instead of more numerous. A leaf takes about 200

@@ -2,21 +2,23 @@ using Coterie.Storage.Writer;
 
 namespace Coterie.Storage.Merkle;
 
-/// <summary>The read set of an optimistic write: leaves, each with the number of the last batch that had written to it.</summary>
-public readonly record struct LeafBasis(IReadOnlyList<(Leaf Leaf, long LastBatch)> Leaves);
+/// <summary>The read set of an optimistic write: leaves, as they were before the read.</summary>
+public readonly record struct LeafBasis(IReadOnlyList<LeafView> Leaves);
 
-/// <summary>A write, such as a hash or a sweep, that was computed from the contents of some leaves. It applies only if none of those leaves has been written
+/// <summary>A write, such as a sweep, that was computed from the contents of some leaves. It applies only if none of those leaves has been written
 /// since. The writer loop checks that after adding all other writes of the same batch.</summary>
 public abstract class OptimisticWrite(MerkleLeaves leaves, LeafBasis basis) : AwaitedWrite
 {
     /// <summary>Whether the leaves were unchanged. Valid after completion; the write's result says whether it is durable.</summary>
     public bool WasUnchanged { get; private set; }
 
-    internal LeafBasis Basis => basis;
+    protected internal LeafBasis Basis => basis;
 
-    /// <summary>The new state of the one leaf that this write was computed from, so that the leaf can stay clean. <see cref="AppendUnchanged"/> sets it if the
-    /// leaf is clean, covers all the written keys, and has a known new hash. Null if the leaf must be hashed again.</summary>
-    protected internal Leaf? LeafAfter { get; protected set; }
+    /// <summary>
+    /// The sum of the entries that the write leaves in the one leaf that it was computed from, which is then clean.
+    /// <see cref="AppendUnchanged"/> may set it if that leaf covers all the written keys. If it is null, the leaf must be read again.
+    /// </summary>
+    protected internal LeafSum? SumAfter { get; protected set; }
 
     public sealed override void AppendTo(StorageBatch batch) => leaves.Defer(this);
 

@@ -97,6 +97,21 @@ public sealed class MessageFormatTests
     }
 
     [Fact]
+    public void A_reply_with_summed_hashes_matches_its_golden_bytes()
+    {
+        const string Counts = "00000000000000000000000000000005 0000000000000006";
+        var hashes = new RangeHashes([new(true, 5, 6, false, IsSummed: true), new(true, 5, 6, true, IsSummed: true, AwaitsCheck: true)], 8)
+        {
+            Replaced = [new ReplacedSum(1, 2)],
+        };
+        var bytes = Golden(
+            $"0000000000000008 02 05 {Counts} 0E {Counts} 00000000000000000000000000000001 00000000000000000000000000000002", hashes.ToBytes());
+        var read = RangeHashes.Read(bytes, 2);
+        Assert.Equal(hashes.Hashes, read.Hashes);
+        Assert.Equal(hashes.Replaced, read.Replaced);
+    }
+
+    [Fact]
     public void A_range_request_and_its_split_points_match_their_golden_bytes()
     {
         var request = TreeRangeRequest.Read(Golden($"{HeadBytes} {RangeBytes}", new TreeRangeRequest(Head, Range).ToBytes()));

@@ -5,6 +5,7 @@ using Coterie.Replica.Deletes;
 using Coterie.Replica.Merkle;
 using Coterie.Replica.Tests.Merkle;
 using Coterie.Storage;
+using Coterie.Storage.Merkle;
 using Coterie.Storage.Writer;
 using static Coterie.Replica.Tests.TestData;
 
@@ -38,6 +39,31 @@ public sealed class LeafSweepTests : IAsyncLifetime, IStorageWriter
         Assert.InRange(read, Rows / 8, Rows * 3 / 4);
         Assert.True(await SweepAsync(new FixedRule(Horizon)));
         Assert.Equal(read, _counters.RowsRead.Value);
+    }
+
+    /// <summary>A sum that kept or lost the wrong rows could equal that of a replica on which a late write has survived the sweep.</summary>
+    [Fact]
+    public async Task A_sweep_gives_summed_leaves_the_hashes_of_their_remaining_rows_without_another_reading()
+    {
+        await FillAsync(static _ => false);
+        var deletes = Enumerable.Range(0, Rows).Where(static id => id % 10 == 0)
+            .Select(static id => new TreeFixture.ClientWrite(TreeFixture.Key(id), Tombstone(6, Old))).ToList();
+        foreach (var some in deletes.Chunk(500))
+        {
+            Assert.All(some, write => Assert.True(_replica.Writer.TryEnqueue(write)));
+            await some[^1].Result;
+        }
+
+        Assert.True(_replica.Hash().IsSummed);
+        var read = _replica.Counters.RowsRead.Value;
+
+        Assert.True(await SweepAsync(new FixedRule(Horizon)));
+
+        Assert.Equal(KeysWhere(static id => id % 10 != 0), Keys());
+        var rows = LeafReading.Of(_replica.Engine, TreeFixture.Whole.Lower, TreeFixture.Whole.Upper, Horizon, long.MaxValue).Total;
+        Assert.Equal((rows.Hash, rows.Count, false), _replica.Hash() is var hash ? (hash.Hash, hash.Count, hash.IsSummed) : default);
+        Assert.InRange(_replica.Counters.RowsRead.Value - read, 0, Rows / 20);
+        await AssertHashesAreTrueAsync();
     }
 
     [Fact]
@@ -152,11 +178,11 @@ public sealed class LeafSweepTests : IAsyncLifetime, IStorageWriter
 
     private async Task AssertHashesAreTrueAsync()
     {
-        foreach (var view in _replica.Leaves.Survey.HashedFrom(TreeFixture.Whole.Lower, long.MaxValue).Where(view => view.IsClean))
+        foreach (var view in _replica.Leaves.Survey.HashedFrom(TreeFixture.Whole.Lower, long.MaxValue).Where(view => view.State == LeafState.Clean))
         {
             var content = Assert.Single(LeafReading.Of(_replica.Engine, view.Start, view.End, Horizon, long.MaxValue).Contents).Sum;
-            Assert.Equal((content.Hash, content.Count), (view.Hash, view.Count));
-            Assert.True(content.OldestPurgeable >= Horizon.Milliseconds && view.OldestPurgeable <= content.OldestPurgeable);
+            Assert.Equal((content.Hash, content.Count), (view.Sum.Hash, view.Sum.Count));
+            Assert.True(content.OldestPurgeable >= Horizon.Milliseconds && view.Sum.OldestPurgeable <= content.OldestPurgeable);
         }
 
         await CleanAsync();

@@ -91,12 +91,9 @@ public abstract class SweepFixture : IAsyncLifetime, IStorageWriter
     private protected async Task HashAsync()
     {
         var table = KeyRange.Of(Table);
-        foreach (var view in _leaves.Survey.Unswept(table.Lower, table.Upper, long.MaxValue, int.MaxValue))
-        {
-            var rewrite = new LeafRewrite(_leaves, view, Read(view));
-            Assert.True(_writer.TryEnqueue(rewrite));
-            Assert.Equal(WriteResult.Durable, await rewrite.Done);
-        }
+        await using var hasher = new LeafHasher(
+            _replica.Engine, _writer, _leaves, _replica.Time, new MerkleCounters(), NullLogger<LeafHasher>.Instance);
+        Assert.NotEqual(0, (await hasher.RehashAsync(() => [.. _leaves.Survey.Overlapping(table.Lower, table.Upper)], long.MaxValue)).Hashed);
     }
 
     private protected LeafReading Read(in LeafView view) =>

@@ -80,7 +80,7 @@ public sealed class SweepReadingTests : SweepFixture
         Assert.True(await SweepLeavesAsync());
 
         Assert.Equal(Tombstone(6, Cut), Row("a", RowKey(1)));
-        Assert.Equal((true, 1), (Leaf.IsClean, Leaf.Tombstones));
+        Assert.Equal((true, 1), (Leaf.State == LeafState.Clean, Leaf.Sum.Tombstones));
     }
 
     [Fact]
@@ -112,7 +112,7 @@ public sealed class SweepReadingTests : SweepFixture
         }
     }
 
-    private LeafPass Pass(int? rowsMax = null) => new(_engine, _leaves, Cut, rowsMax ?? StepSizes.Default.SweptPassEntries);
+    private LeafPass Pass(int? rowsMax = null) => new(_engine, _leaves, Cut, rowsMax ?? StepSizes.Default.SweptPassEntries, Now);
 
     private LeafView Between(byte start, byte end) =>
         Leaf with { Start = [.. Prefix("a"), .. RowKey(start)], End = [.. Prefix("a"), .. RowKey(end)] };

@@ -218,7 +218,7 @@ public sealed class SweeperTests : SweepFixture
         }
 
         var entries = Enumerable.Range(0, Rows).Select(i => new SweptEntry([.. Prefix("a"), .. RowKey((byte)i)], large)).ToList();
-        var basis = new LeafBasis([.. _leaves.Survey.BasisOf(entries[0].Key, entries[^1].Key).Leaves.Select(static leaf => (leaf.Leaf, leaf.LastBatch - 1))]);
+        var basis = new LeafBasis([.. _leaves.Survey.BasisOf(entries[0].Key, entries[^1].Key).Leaves.Select(static leaf => leaf with { LastBatch = leaf.LastBatch - 1 })]);
         var write = new SweepWrite(_replica.Engine, _leaves, basis, isVisible: true, new SweepScope(_sweeper.RuleOf(Table, Group), Cut), entries);
 
         Assert.True(_writer.TryEnqueue(write));
@@ -239,10 +239,10 @@ public sealed class SweeperTests : SweepFixture
 
         Assert.True(await SweepLeavesAsync());
         var leaf = AssertHashIsTrue(isClean: true);
-        Assert.Equal((3, 1), (leaf.Count, leaf.Tombstones));
+        Assert.Equal((3, 1), (leaf.Sum.Count, leaf.Sum.Tombstones));
 
         // The leaf records that nothing purgeable at the horizon is left.
-        Assert.Equal(Cut.Milliseconds, leaf.OldestPurgeable);
+        Assert.Equal(Cut.Milliseconds, leaf.Sum.OldestPurgeable);
     }
 
     [Fact]
@@ -274,7 +274,7 @@ public sealed class SweeperTests : SweepFixture
         _beforeSweep = () =>
         {
             // Checks the leaf between the step that removes the rows and the step that removes the partition tombstone.
-            Assert.True(isFirst || AssertHashIsTrue(isClean: true).OldestPurgeable < Cut.Milliseconds);
+            Assert.True(isFirst || AssertHashIsTrue(isClean: true).Sum.OldestPurgeable < Cut.Milliseconds);
             isFirst = false;
         };
         Assert.True(await SweepLeavesAsync());
@@ -299,12 +299,12 @@ public sealed class SweeperTests : SweepFixture
         LeafView view = default;
         foreach (var leaves in new[] { _leaves, loaded })
         {
-            view = leaves.Survey.HashedFrom(KeyRange.Of(Table).Lower, 1).SingleOrDefault(static one => one.IsClean);
-            Assert.Equal((1, isClean), (leaves.Survey.Describe(Table.Value).Leaves, view.IsClean));
+            view = leaves.Survey.HashedFrom(KeyRange.Of(Table).Lower, 1).SingleOrDefault(static one => one.State == LeafState.Clean);
+            Assert.Equal((1, isClean), (leaves.Survey.Describe(Table.Value).Leaves, view.State == LeafState.Clean));
             if (isClean)
             {
                 var content = Assert.Single(Read(view).Contents).Sum;
-                Assert.Equal((content.Hash, content.Count), (view.Hash, view.Count));
+                Assert.Equal((content.Hash, content.Count), (view.Sum.Hash, view.Sum.Count));
             }
         }
 

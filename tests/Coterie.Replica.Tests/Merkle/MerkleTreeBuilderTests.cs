@@ -34,6 +34,7 @@ public sealed class MerkleTreeBuilderTests : IAsyncDisposable
     {
         _replica.Write(Enumerable.Range(0, 5_000));
         await _replica.KeepUntilAsync(() => Described.Dirty == 0);
+        _replica.Settle();
         var (hash, leaves) = (_replica.Hash(), Described.Leaves);
         var old = new StorageBatch();
         foreach (var leaf in _replica.Leaves.Survey.HashedFrom(Key(0)[..4], long.MaxValue))

@@ -47,8 +47,9 @@ internal sealed class TreeFixture : IMetadataView, IAsyncDisposable
         _writer = new StorageWriter(Engine, new StorageWriterOptions(), NullLogger<StorageWriter>.Instance, Leaves);
         _writer.Start();
         _tables = new LiveTables(this);
+        Leaves.UpkeepOf = _tables.UpkeepOf;
         Pool = new Deletes.WatchedEngine(Engine);
-        Hasher = new LeafHasher(Pool, _writer, Leaves, _tables, Time, Counters, NullLogger<LeafHasher>.Instance);
+        Hasher = new LeafHasher(Pool, _writer, Leaves, Time, Counters, NullLogger<LeafHasher>.Instance);
         _trees = new MerkleHandler(
             Engine, Leaves, Hasher, _tables, Time, new ClientsFirst(Time, () => Served()), Counters, NullLogger<MerkleHandler>.Instance)
         {
@@ -168,11 +169,15 @@ internal sealed class TreeFixture : IMetadataView, IAsyncDisposable
         return answer.Replied;
     }
 
-    public RangeHash Hash(KeyRange? range = null)
+    public void SetFormatLevel(FormatLevel level) => Current = Current with { FormatLevel = level };
+
+    public RangeHash Hash(KeyRange? range = null) => Hashes(Verb.TreeHash, range).Hashes[0];
+
+    public RangeHashes Hashes(Verb verb, KeyRange? range = null)
     {
-        var (status, body) = Ask(Verb.TreeHash, new TreeHashRequest(Head, [range ?? Whole]).ToBytes());
+        var (status, body) = Ask(verb, new TreeHashRequest(Head, [range ?? Whole]).ToBytes());
         Assert.Equal(ReplyStatus.Ok, status);
-        return RangeHashes.Read(body, 1).Hashes[0];
+        return RangeHashes.Read(body, 1);
     }
 
     /// <summary>Writes rows as a client would, so they count as recent.</summary>
@@ -205,11 +210,11 @@ internal sealed class TreeFixture : IMetadataView, IAsyncDisposable
     }
 
     /// <summary>Runs the tree builder on fake time until the condition holds.</summary>
-    public async Task KeepUntilAsync(Func<bool> isSo)
+    public async Task KeepUntilAsync(Func<bool> isSo, TreeOptions? options = null)
     {
         await using var keeper = new MerkleTreeBuilder(
-            Engine, _writer, Leaves, Hasher, _tables, _horizons, Time, new ClientsFirst(Time, static () => 0), new TreeOptions(), Counters,
-            NullLogger<MerkleTreeBuilder>.Instance);
+            Engine, _writer, Leaves, Hasher, _tables, _horizons, Time, new ClientsFirst(Time, static () => 0), options ?? new TreeOptions(),
+            Counters, NullLogger<MerkleTreeBuilder>.Instance);
         keeper.Start(Time, static error => Assert.Fail(error.ToString()));
         for (var turn = 0; !isSo(); turn++)
         {

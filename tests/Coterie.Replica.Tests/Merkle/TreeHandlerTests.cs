@@ -13,7 +13,7 @@ public sealed class TreeHandlerTests : IAsyncDisposable
     private readonly TreeFixture _replica = new();
 
     public static TheoryData<Verb> Verbs =>
-        [Verb.TreeHash, Verb.TreeSplit, Verb.RowDigests, Verb.RowDifference, Verb.RowRecheck, Verb.RowFetch, Verb.RowScan];
+        [Verb.TreeHash, Verb.TreeRehash, Verb.TreeSplit, Verb.RowDigests, Verb.RowDifference, Verb.RowRecheck, Verb.RowFetch, Verb.RowScan];
 
     public ValueTask DisposeAsync() => _replica.DisposeAsync();
 
@@ -192,7 +192,7 @@ public sealed class TreeHandlerTests : IAsyncDisposable
 
     private static byte[] Whole(Verb verb) => verb switch
     {
-        Verb.TreeHash => new TreeHashRequest(Head, [TreeFixture.Whole]).ToBytes(),
+        Verb.TreeHash or Verb.TreeRehash => new TreeHashRequest(Head, [TreeFixture.Whole]).ToBytes(),
         Verb.RowDifference => new RowDifferenceRequest(Head, TreeFixture.Whole, [1]).ToBytes(),
         Verb.RowFetch or Verb.RowRecheck => new RowFetchRequest(Head, [Key(1), Key(2)]).ToBytes(),
         _ => RangeBody(TreeFixture.Whole),

@@ -7,6 +7,9 @@ namespace Coterie.Simulator.Tests.Repair;
 /// <summary>Anti-entropy brings replicas the writes that they missed, without any client reads.</summary>
 public sealed class RepairTests
 {
+    private const string WrongLeaf = "does not match its rows";
+    private const string SameHash = "had the same hash for other rows";
+
     private static readonly MissedWritesRun Missed = new();
     private static readonly MissedWritesRun AfterPowerLoss = new() { LosesPower = true };
 
@@ -26,12 +29,45 @@ public sealed class RepairTests
     [Fact]
     public void A_slow_comparison_does_not_delay_those_of_other_tables() => new SlowComparisonRun().MustSucceed(2, requestsMin: 5);
 
-    [Fact]
-    public void A_dirty_mark_that_is_not_durable_is_found() =>
-        (AfterPowerLoss with { Cluster = new() { Engine = static engine => new LostMarks(engine) } }).MustBeFound(AfterPowerLoss, 5, "not equal within", "rows were sent");
+    [Theory]
+    [InlineData(3, 1)]
+    [InlineData(5, 1)]
+    [InlineData(6, 2)]
+    public void A_false_alarm_sends_no_row_and_is_not_raised_again(int nodes, int datacenters)
+    {
+        var run = new SummedLeavesRun(SumEvent.FalseAlarm);
+        var distance = TimeSpan.FromMilliseconds(datacenters > 1 ? 35 : 0);
+        (run with { Cluster = run.Cluster with { Nodes = nodes, Datacenters = datacenters, Distance = distance } }).MustSucceed(4, requestsMin: 0);
+    }
 
     [Fact]
-    public void A_leaf_hash_that_subtracts_the_new_row_instead_of_the_old_is_found() =>
-        (Missed with { Cluster = new() { Engine = static engine => new IgnoredSnapshots(engine) } })
-            .MustBeFound(Missed, 5, "not equal within", "does not match its rows");
+    public void A_row_that_has_rotted_in_a_summed_leaf_is_reported_and_repaired() =>
+        new SummedLeavesRun(SumEvent.Rot).MustSucceed(4, requestsMin: 0);
+
+    [Fact]
+    public void A_leaf_record_that_is_not_durable_is_found() =>
+        (AfterPowerLoss with { Cluster = new() { Engine = static engine => new LostMarks(engine) } })
+            .MustBeFound(AfterPowerLoss, 5, "not equal within", "rows were sent", WrongLeaf);
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_sweep_that_subtracts_from_a_summed_leaf_or_leaves_its_hash_alone_is_found(bool subtracts)
+    {
+        var run = new SummedLeavesRun(SumEvent.Sweep);
+        (run with { Cluster = run.Cluster with { Engine = engine => new SweptSums(engine, subtracts) } }).MustBeFound(run, 5, SameHash);
+    }
+
+    [Fact]
+    public void Copied_rows_that_are_summed_are_found()
+    {
+        Interrupted(sums: true).MustBeFound(Interrupted(sums: false), 5, "not equal within", SameHash);
+
+        static MissedWritesRun Interrupted(bool sums) =>
+            new() { Missed = 1, Ingestion = (engine, isDue) => new InterruptedIngestion(engine, isDue, sums) };
+    }
+
+    [Fact]
+    public void A_write_that_is_dropped_while_its_leaf_is_read_is_found() =>
+        (Missed with { Cluster = new() { Engine = static engine => new EarlySnapshots(engine) } }).MustBeFound(Missed, 5, WrongLeaf);
 }

@@ -8,6 +8,8 @@ namespace Coterie.Simulator.Cluster;
 /// <summary>Copies a node's production metric counters into the simulation's probes.</summary>
 internal static class NodeProbes
 {
+    public const string LeafWrong = "Merkle leaf reported as wrong";
+
     public static void Collect(CoterieNode node, Probes probes)
     {
         var coordinator = node.Counters.Coordinator;
@@ -31,6 +33,8 @@ internal static class NodeProbes
         probes.Hit("request for a dropped table", replica.Stale.Value);
 
         var trees = node.Counters.Trees;
+        probes.Hit(LeafWrong, trees.LeavesWrong.Value + node.Counters.Repair.Total().LeavesWrong);
+        probes.Hit("Merkle leaf verified", trees.CleanLeavesRead.Value);
         probes.Hit("entry swept", trees.EntriesSwept.Value);
         probes.Hit("repair refused by a horizon", replica.RepairsRefused.Value + trees.RepairsRefused.Value);
         probes.Hit("mutation too old", replica.MutationsTooOld.Value);

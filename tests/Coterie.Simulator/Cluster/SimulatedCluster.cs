@@ -27,6 +27,7 @@ public sealed class SimulatedCluster
     private readonly QueueWatch _queues;
     private readonly HorizonWatch? _horizons;
     private readonly GroupWatch _groups = new();
+    private readonly LeafChecker _leaves = new();
 
     private readonly List<SimulatedNode> _givenUp = [];
 
@@ -425,11 +426,19 @@ public sealed class SimulatedCluster
     /// <summary>Describes the first violated Raft invariant, or null if there is none.</summary>
     public string? BrokenGroup => _groups.Wrong;
 
+    /// <summary>Checks all Merkle leaves, and describes the first that was wrong at any time. Returns null if none was.</summary>
+    public string? WrongLeaf()
+    {
+        _nodes.ForEach(node => _leaves.Observe(node, isFinal: true));
+        return _leaves.Wrong;
+    }
+
     private void Watch()
     {
         _nodes.ForEach(_queues.Observe);
         _nodes.ForEach(node => node.Machine.Process?.Inspect(() => _horizons?.Observe(node)));
         _nodes.ForEach(_groups.Observe);
+        _nodes.ForEach(node => node.Machine.Process?.Inspect(() => _leaves.Observe(node)));
         Simulation.Network.After(WatchedEvery, Watch);
     }
 

@@ -38,6 +38,9 @@ public abstract record ClusterRun
     /// <summary>Plants a mistake that needs the running cluster, before the workload starts.</summary>
     public Action<SimulatedCluster>? Plant { get; init; }
 
+    /// <summary>Whether the run changes rows without their node's knowledge.</summary>
+    public bool RotsRows { get; init; }
+
     public RunReport Run(ulong seed) => For(seed).Simulate(seed);
 
     /// <summary>Returns the run with the configuration that this seed chooses.</summary>
@@ -66,8 +69,11 @@ public abstract record ClusterRun
         }
 
         cluster.CollectProbes();
-        report.Wrong ??= cluster.OverfullQueue ?? cluster.FallenHorizon ?? cluster.BrokenGroup ?? LeafChecker.Wrong(cluster);
+        report.Wrong ??= cluster.OverfullQueue ?? cluster.FallenHorizon ?? cluster.BrokenGroup ?? (RotsRows ? null : cluster.WrongLeaf());
         report.Wrong ??= cluster.Probes[GroupWatch.MembersDiffer] > 0 ? FalseAlarm : null;
+        report.Wrong ??= cluster.Probes[NodeProbes.LeafWrong] > 0 && !faults.Injected.Contains(FaultKind.Damage) && !RotsRows
+            ? "a node reported a wrong Merkle leaf, although no row was damaged"
+            : null;
         report.Faults = faults.Done.Count;
         report.Stressed = [.. faults.Stressed.Select(kind => (kind, faults.Injected.Contains(kind)))];
         if (report.Wrong is not null)

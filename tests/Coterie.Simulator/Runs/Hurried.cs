@@ -29,6 +29,10 @@ public static class Hurried
     public static NodeOptions Comparisons(NodeOptions options, TimeSpan interval) =>
         options with { Groups = options.Groups with { CompareInterval = interval } };
 
+    /// <summary>Verifies all Merkle leaves after each interval.</summary>
+    public static NodeOptions LeafChecks(NodeOptions options, TimeSpan interval) =>
+        options with { Trees = options.Trees with { CleanPassMin = interval } };
+
     /// <summary>Fills new replicas within seconds, and barely waits for further membership changes or for absent nodes.</summary>
     public static NodeOptions Members(NodeOptions options) => options with
     {

@@ -5,6 +5,7 @@ using Coterie.Simulator.Cluster;
 using Coterie.Simulator.Faults;
 using Coterie.Simulator.Kernel;
 using Coterie.Simulator.Workloads;
+using Coterie.Storage;
 
 namespace Coterie.Simulator.Runs;
 
@@ -29,6 +30,15 @@ public sealed record MissedWritesRun : ClusterRun
 
     /// <summary>The time within which all three replicas must become equal.</summary>
     public TimeSpan EqualWithin { get; init; } = TimeSpan.FromMinutes(3);
+
+    /// <summary>Returns the engine of a node that crashes while it stores the first copied rows; null for no such crash.</summary>
+    public Func<IStorageEngine, Func<bool>, IStorageEngine>? Ingestion { get; init; }
+
+    protected override ClusterRun For(ulong seed)
+    {
+        var copies = 0;
+        return Ingestion is null ? this : this with { Cluster = Cluster with { Engine = engine => Ingestion(engine, () => ++copies == 1) } };
+    }
 
     protected override void Run(SimulatedCluster cluster, FaultPlan faults, RunReport report)
     {
@@ -92,6 +102,12 @@ public sealed record MissedWritesRun : ClusterRun
         while (cluster.Divergence(3) is not null && cluster.Simulation.Now < until)
         {
             cluster.Simulation.RunFor(TimeSpan.FromSeconds(1));
+            foreach (var node in cluster.Nodes.Where(node => node.HasStopped && Ingestion is not null))
+            {
+                node.Kill();
+                node.Start();
+                cluster.AwaitServing(HealLimit);
+            }
         }
 
         return cluster.Divergence(3) is null;
@@ -110,7 +126,7 @@ public sealed record MissedWritesRun : ClusterRun
         }
     }
 
-    private static void Must(SimulatedCluster cluster, SimulatedProcess client, SimulatedNode node, string statement, ushort level = RegisterWorkloadOptions.One)
+    internal static void Must(SimulatedCluster cluster, SimulatedProcess client, SimulatedNode node, string statement, ushort level = RegisterWorkloadOptions.One)
     {
         var answer = cluster.Simulation.Insist(client, [node.Cql], new CqlRequest(statement, level), WriteLimit);
         if (answer.Outcome != CqlOutcome.Ok)

@@ -18,7 +18,7 @@ public enum Limit : byte
     MetadataLog,
     RowCache,
     FeedOutbox,
-    KeyLog,
+    LaterWrites,
     RecentKeys,
     CoordinatorWindow,
     BackgroundRepairs,

@@ -99,7 +99,7 @@ internal static class SmallLimits
 
             // The shards of all feeds share it, and each needs room for a key.
             Limit.FeedOutbox => node with { FeedOutboxBytes = size * 1024 },
-            Limit.KeyLog => node with { Leaves = node.Leaves with { LoggedBytesMax = bytes } },
+            Limit.LaterWrites => node with { Leaves = node.Leaves with { LaterBytesMax = bytes } },
             Limit.RecentKeys => node with { Leaves = node.Leaves with { RecentMax = size } },
             Limit.CoordinatorWindow => node with
             {

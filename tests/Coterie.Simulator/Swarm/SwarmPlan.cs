@@ -24,13 +24,12 @@ public sealed class SwarmPlan
 
     private readonly List<Enum> _traits = [];
     private readonly SeededRandom _random;
-    private readonly ulong _seed;
 
     /// <param name="hasPast">Whether to choose all events of the past if the seed chooses none.</param>
     /// <param name="without">Traits that are left out although the seed chooses them.</param>
     public SwarmPlan(ulong seed, bool hasPast = false, IEnumerable<Enum>? without = null)
     {
-        (_seed, _random) = (seed, new SeededRandom(seed, "swarm plan"));
+        (Seed, _random) = (seed, new SeededRandom(seed, "swarm plan"));
         ChooseLayout();
         Machines = Has(Layout.SharedMachines) ? 3 : ChooseNodes();
         ChooseFeatures();
@@ -42,6 +41,8 @@ public sealed class SwarmPlan
         AddByChance(Layout.ProvisionalCopies, Copies < 3 ? 0.35 : 0);
         _traits.RemoveAll((without ?? []).Contains);
     }
+
+    public ulong Seed { get; }
 
     /// <summary>All features, faults, layouts, limits and events of the past. No two have the same name.</summary>
     public static IReadOnlyList<Enum> Traits { get; } =
@@ -58,7 +59,7 @@ public sealed class SwarmPlan
 
     /// <summary>The limits that are shrunk, each with its size.</summary>
     public IEnumerable<(Limit Limit, int Size)> Limits =>
-        _traits.OfType<Limit>().Select(limit => (limit, SmallLimits.SizeOf(limit, _seed, Features, Has(Layout.FarApart))));
+        _traits.OfType<Limit>().Select(limit => (limit, SmallLimits.SizeOf(limit, Seed, Features, Has(Layout.FarApart))));
 
     /// <summary>The events, such as rollbacks, that may occur before the workloads start. Most plans have none.</summary>
     public IReadOnlyList<PastEvent> Past => [.. _traits.OfType<PastEvent>()];

@@ -265,6 +265,9 @@ public sealed record SwarmRun : ClusterRun
         options = Hurried.Members(options);
         options = plan.Sweeps ? Hurried.Repair(options) with { Groups = options.Groups with { SweepInterval = RepairInterval } } : options;
         options = options with { Repair = options.Repair with { Interval = plan.Sweeps ? RepairInterval / 2 : RepairInterval } };
+
+        // Checks reset the sums of Merkle leaves, so half of the seeds run without them.
+        options = plan.Seed % 2 == 0 ? Hurried.LeafChecks(options, 2 * RepairInterval) : options;
         options = plan.Limits.Aggregate(options, static (node, small) => SmallLimits.Apply(node, small.Limit, small.Size));
         options = plan.Has(Layout.PeriodicSync) ? options with { Writer = options.Writer with { Sync = SyncMode.Periodic } } : options;
         return plan.Has(Layout.ClocksApart) ? OwnClocks.Follow(options) : options;

@@ -24,11 +24,11 @@ public sealed class LeafIndexTests
     [Fact]
     public void A_table_whose_first_record_is_lost_gets_a_dirty_first_leaf()
     {
-        var index = new LeafIndex(Table, [Leaf.Clean(Key(5), 1, 2, 3)]);
+        var index = new LeafIndex(Table, [TreeStore.Clean(Key(5), 1, 2, 3)]);
         Assert.Equal(2, index.Count);
-        Assert.False(index.First.IsClean);
+        Assert.False(index.First.Record.HasHash);
         Assert.Same(index.First, index.Find(Key(4)));
-        Assert.True(index.Find(Key(5)).IsClean);
+        Assert.True(index.Find(Key(5)).Record.HasHash);
     }
 
     private static void Check(int seed)
@@ -37,7 +37,7 @@ public sealed class LeafIndexTests
         var model = new SortedList<byte[], Leaf>(Comparer<byte[]>.Create(static (one, other) => one.AsSpan().SequenceCompareTo(other)));
         foreach (var start in Enumerable.Range(0, random.Next(2_000)).Select(_ => Key(random.Next(100_000))).Prepend(First()))
         {
-            model[start] = Leaf.Dirty(start);
+            model[start] = new Leaf(start, LeafRecord.Dirty());
         }
 
         var index = new LeafIndex(Table, model.Values);
@@ -69,7 +69,7 @@ public sealed class LeafIndexTests
             starts.Add(Key(random.NextInt64(from + 1, to)));
         }
 
-        var leaves = starts.Select(static start => Leaf.Dirty(start)).ToList();
+        var leaves = starts.Select(static start => new Leaf(start, LeafRecord.Dirty())).ToList();
         index.Replace(old, leaves);
         model.RemoveAt(at);
         leaves.ForEach(leaf => model.Add(leaf.Start, leaf));

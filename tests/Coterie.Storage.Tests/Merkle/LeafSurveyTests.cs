@@ -36,7 +36,7 @@ public sealed class LeafSurveyTests
         var unread = new List<LeafView>();
         Assert.True(_survey.TrySummarize(First, End, 0, out var sum, unread));
         Assert.Empty(unread);
-        Assert.Equal(((UInt128)leaves, 2L * leaves), (sum.Hash, sum.Count));
+        Assert.Equal(((UInt128)leaves, 2L * leaves), (sum.Record.Sum.Hash, sum.Record.Sum.Count));
         Assert.Equal(new TableLeaves(leaves, 0, 2L * leaves), _survey.Describe(TreeStore.Table));
         Assert.Equal(default, _survey.Describe(TreeStore.Table + 1));
         Assert.Equal(leaves, _survey.BasisOf(First, End).Leaves.Count);
@@ -50,7 +50,7 @@ public sealed class LeafSurveyTests
         Fill(2_000);
         var unread = new List<LeafView>();
         Assert.True(_survey.TrySummarize([.. Start(10), 1], [.. Start(1_500), 1], 1_000, out var sum, unread));
-        Assert.Equal(1_489, (int)sum.Hash);
+        Assert.Equal(1_489, (int)sum.Record.Sum.Hash);
         Assert.Equal([[.. Start(10), 1], Start(1_500)], unread.Select(static view => view.Start));
         Assert.False(_survey.TrySummarize([.. Start(10), 1], [.. Start(1_500), 1], 1, out _, []));
     }
@@ -66,7 +66,7 @@ public sealed class LeafSurveyTests
         };
         var unread = new List<LeafView>();
         Assert.True(_survey.TrySummarize(First, End, 1_000, out var sum, unread));
-        Assert.Equal(999, (int)sum.Hash);
+        Assert.Equal(999, (int)sum.Record.Sum.Hash);
         var view = Assert.Single(unread);
         Assert.Equal([Start(256), Start(257)], [view.Start, view.End]);
     }
@@ -82,10 +82,10 @@ public sealed class LeafSurveyTests
             Cut(index, 900);
         };
         Assert.True(_survey.TrySummarize(First, End, 1_000, out var sum, []));
-        Assert.Equal(1_001, (int)sum.Hash);
+        Assert.Equal(1_001, (int)sum.Record.Sum.Hash);
 
         static void Cut(LeafIndex index, int at) =>
-            index.Replace(index.Find(Start(at)), [Leaf.Clean(Start(at), 1, 2, 5), Leaf.Clean([.. Start(at), 7], 1, 2, 5)]);
+            index.Replace(index.Find(Start(at)), [TreeStore.Clean(Start(at), 1, 2, 5), TreeStore.Clean([.. Start(at), 7], 1, 2, 5)]);
     }
 
     [Theory]
@@ -106,7 +106,7 @@ public sealed class LeafSurveyTests
     }
 
     private void Fill(int leaves) => _tables[TreeStore.Table] = new LeafIndex(
-        TreeStore.Table, Enumerable.Range(0, leaves).Select(static number => Leaf.Clean(number == 0 ? First : Start(number), 1, 2, oldestPurgeable: 5)));
+        TreeStore.Table, Enumerable.Range(0, leaves).Select(static number => TreeStore.Clean(number == 0 ? First : Start(number), 1, 2, oldestPurgeable: 5)));
 
     private static byte[] Start(int number = 0) => TreeStore.Key(number);
 }

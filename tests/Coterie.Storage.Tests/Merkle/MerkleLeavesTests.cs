@@ -9,6 +9,7 @@ namespace Coterie.Storage.Tests.Merkle;
 public sealed class MerkleLeavesTests
 {
     private readonly MemoryDisk _disk = new();
+    private Task _reading = Task.CompletedTask;
 
     [Fact]
     public async Task A_write_marks_its_leaf_and_no_other_in_one_batch_with_the_data()
@@ -18,7 +19,7 @@ public sealed class MerkleLeavesTests
 
         Assert.Equal(WriteResult.Durable, await store.WriteAsync(15, value: 9));
 
-        Assert.Equal(new TableLeaves(2, 1, 20), store.Described);
+        Assert.Equal(new TableLeaves(2, 1, 20, Writes: 1), store.Described);
         Assert.Equal([0], store.Record(TreeStore.Key(10)));
         Assert.Equal(1, TreeStore.AssertRecordsAreTrue(store.Engine));
     }
@@ -28,12 +29,12 @@ public sealed class MerkleLeavesTests
     {
         var store = await CleanAsync();
         await store.WriteAsync(15, value: 9);
-        var read = store.Read(store.View(15));
+        var read = await store.ReadAsync(store.View(15));
         await store.WriteAsync(16, value: 9);
 
         Assert.False(await store.CleanAsync(read));
         Assert.Equal(1, store.Described.Dirty);
-        Assert.True(await store.CleanAsync(store.Read(store.View(15))));
+        Assert.True(await store.CleanAsync(await store.ReadAsync(store.View(15))));
         Assert.Equal(new TableLeaves(2, 0, 20), store.Described);
     }
 
@@ -42,7 +43,7 @@ public sealed class MerkleLeavesTests
     {
         var store = await CleanAsync();
         await store.WriteAsync(15, value: 9);
-        var read = store.Read(store.View(15));
+        var read = await store.ReadAsync(store.View(15));
 
         // The row write is enqueued before the write that marks the leaf clean, so the leaf stays dirty even if both land in one batch.
         var write = store.WriteAsync(16, value: 9);
@@ -72,12 +73,12 @@ public sealed class MerkleLeavesTests
     {
         var store = await CleanAsync();
         await store.WriteAsync(15, value: 9);
-        var read = store.Read(store.View(15));
+        var read = await store.ReadAsync(store.View(15));
         _disk.NoSpace = true;
         Assert.False(await store.CleanAsync(read));
         Assert.Equal(1, store.Described.Dirty);
         _disk.NoSpace = false;
-        Assert.True(await store.CleanAsync(store.Read(store.View(15))));
+        Assert.True(await store.CleanAsync(await store.ReadAsync(store.View(15))));
     }
 
     [Fact]
@@ -92,7 +93,7 @@ public sealed class MerkleLeavesTests
         Assert.Equal((2, 1), (again.Described.Leaves, again.Described.Dirty));
         var unread = Assert.Single(again.Views());
         Assert.Equal(TreeStore.Key(10), unread.Start);
-        Assert.True(await again.CleanAsync(again.Read(unread)));
+        Assert.True(await again.CleanAsync(await again.ReadAsync(unread)));
         Assert.Equal(new TableLeaves(2, 0, 20), again.Described);
     }
 
@@ -109,7 +110,7 @@ public sealed class MerkleLeavesTests
 
         Assert.Equal(1, again.Leaves.DamagedRecords);
         Assert.Equal(TreeStore.Key(10), Assert.Single(again.Views()).Start);
-        Assert.Single(again.Leaves.TakeDirty(1, static _ => true));
+        Assert.Single(again.Leaves.TakeDirty(1));
     }
 
     [Fact]
@@ -122,7 +123,7 @@ public sealed class MerkleLeavesTests
         var again = new TreeStore(_disk);
 
         Assert.Equal([TreeStore.Table], again.Leaves.Survey.Tables());
-        Assert.Single(again.Leaves.TakeDirty(1, static _ => true));
+        Assert.Single(again.Leaves.TakeDirty(1));
     }
 
     [Fact]
@@ -150,6 +151,7 @@ public sealed class MerkleLeavesTests
             var store = new TreeStore(_disk, time, () => TimeSpan.FromMilliseconds(random.Next(3)));
             clean += TreeStore.AssertRecordsAreTrue(store.Engine);
             var pending = new List<Task>();
+            _reading = Task.CompletedTask;
             for (var step = random.Next(30); step > 0; step--)
             {
                 pending.Add(StepAsync(random, store));
@@ -181,11 +183,11 @@ public sealed class MerkleLeavesTests
         var leaves = isSettled ? TreeStore.Starts.Count + 1 : 1;
         Assert.Equal((leaves, leaves), (store.Described.Leaves, store.Described.Dirty));
         Assert.All(store.Views().Skip(1), view => Assert.Contains(view.Start, TreeStore.Starts.Select(TreeStore.Key)));
-        Assert.InRange(store.Views().Sum(static view => view.WritesSince), TreeStore.Starts[^1] / 2, TreeStore.Starts[^1] + 1);
-        Assert.Equal(store.Described, new TreeStore(_disk).Described);
+        Assert.InRange(store.Views().Sum(static view => view.Record.Writes), TreeStore.Starts[^1] / 2, TreeStore.Starts[^1] + 1);
+        Assert.Equal(store.Described with { Writes = 0 }, new TreeStore(_disk).Described);
     }
 
-    private static Task StepAsync(Random random, TreeStore store)
+    private Task StepAsync(Random random, TreeStore store)
     {
         var number = random.Next(100);
         if (random.Next(6) == 0)
@@ -199,7 +201,7 @@ public sealed class MerkleLeavesTests
         }
 
         var views = store.Views().Where(view => view.LastBatch <= store.Leaves.CommittedBatch).ToList();
-        if (views.Count == 0)
+        if (views.Count == 0 || !_reading.IsCompleted)
         {
             return Task.CompletedTask;
         }
@@ -207,7 +209,9 @@ public sealed class MerkleLeavesTests
         var view = views[random.Next(views.Count)];
         var cut = random.Next(100);
         var isInside = TreeStore.Key(cut).AsSpan().SequenceCompareTo(view.Start) > 0 && TreeStore.Key(cut).AsSpan().SequenceCompareTo(view.End) < 0;
-        return store.CleanAsync(isInside ? store.Read(view, cut) : store.Read(view));
+        return _reading = ReadAsync();
+
+        async Task ReadAsync() => await store.CleanAsync(await store.ReadAsync(view, isInside ? [cut] : []));
     }
 
     private static async Task PassAsync(FakeTimeProvider time, List<Task> pending)
@@ -229,7 +233,7 @@ public sealed class MerkleLeavesTests
             await store.WriteAsync(number);
         }
 
-        Assert.True(await store.CleanAsync(store.Read(store.View(0), 10)));
+        Assert.True(await store.CleanAsync(await store.ReadAsync(store.View(0), 10)));
         return store;
     }
 }

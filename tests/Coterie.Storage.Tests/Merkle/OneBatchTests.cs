@@ -21,16 +21,14 @@ public sealed class OneBatchTests
     {
         var store = new TreeStore(_disk);
         await FillAsync(store);
-        var read = store.Read(store.View(0), cuts);
+        var read = await store.ReadAsync(store.View(0), cuts);
         var removal = new Removal(store, TreeStore.Key(5), TreeStore.Key(6));
 
         await TogetherAsync(store, readFirst ? [read, removal] : [removal, read]);
 
         Assert.Equal(WriteResult.Durable, await removal.Done.WaitAsync(MaxWait));
-        Assert.Equal(readFirst, read.WasUnchanged);
-
-        // If the rows are removed before the rehashed leaf is written, the rehash is discarded, so the leaf is not split.
-        var leaves = readFirst ? cuts.Length + 1 : 1;
+        Assert.Equal(0, read.Hashed);
+        var leaves = cuts.Length + 1;
         Assert.Equal((leaves, leaves), (store.Described.Leaves, store.Described.Dirty));
         await AssertTrueAsync(store);
     }
@@ -42,30 +40,28 @@ public sealed class OneBatchTests
     {
         var store = new TreeStore(_disk);
         await FillAsync(store);
-        var read = store.Read(store.View(0), 10);
+        var read = await store.ReadAsync(store.View(0), 10);
         var row = new TreeStore.RowWrite(TreeStore.Key(TreeStore.Starts[0]), 1, isSettled: true);
 
         await TogetherAsync(store, readFirst ? [read, row] : [row, read]);
 
-        Assert.False(read.WasUnchanged);
+        Assert.Equal(0, read.Hashed);
         Assert.Equal((2, 2), (store.Described.Leaves, store.Described.Dirty));
         await AssertTrueAsync(store);
     }
 
     [Fact]
-    public async Task A_leaf_removed_as_empty_is_restored_by_a_write_to_it()
+    public async Task A_leaf_that_was_read_as_empty_stays_if_the_batch_writes_to_it()
     {
         var store = new TreeStore(_disk);
         await FillAsync(store);
-        Assert.True(await store.CleanAsync(store.Read(store.View(0), 10)));
-        await store.WriteAsync(15, value: 9);
-        var gone = new CleanWrite(store.Leaves, store.View(15), []);
-        var removal = new Removal(store, TreeStore.Key(5), TreeStore.Key(15));
+        Assert.True(await store.CleanAsync(await store.ReadAsync(store.View(0), 10)));
+        await TogetherAsync(store, new Removal(store, TreeStore.Key(10), TreeStore.Key(20)) { IsRange = true });
+        var gone = await store.ReadAsync(store.View(15));
 
-        await TogetherAsync(store, gone, removal);
+        await TogetherAsync(store, gone, new TreeStore.RowWrite(TreeStore.Key(15), 9, isSettled: false));
 
-        Assert.Equal(WriteResult.Durable, await removal.Done.WaitAsync(MaxWait));
-        Assert.Equal((2, 2), (store.Described.Leaves, store.Described.Dirty));
+        Assert.Equal((2, 1), (store.Described.Leaves, store.Described.Dirty));
         await AssertTrueAsync(store);
     }
 
@@ -74,7 +70,7 @@ public sealed class OneBatchTests
     {
         var store = new TreeStore(_disk);
         await FillAsync(store);
-        var read = store.Read(store.View(0), 10);
+        var read = await store.ReadAsync(store.View(0), 10);
         var removal = new Removal(store, TreeStore.Key(8), TreeStore.Key(12)) { IsRange = true };
 
         await TogetherAsync(store, read, removal);
@@ -92,7 +88,7 @@ public sealed class OneBatchTests
         _disk.NoSpace = true;
         var removal = new Removal(store, TreeStore.Key(5));
 
-        await TogetherAsync(store, store.Read(store.View(0), 10), removal);
+        await TogetherAsync(store, await store.ReadAsync(store.View(0), 10), removal);
 
         Assert.Equal(WriteResult.Full, await removal.Done.WaitAsync(MaxWait));
         Assert.Equal((1, 1), (store.Described.Leaves, store.Described.Dirty));
@@ -133,15 +129,8 @@ public sealed class OneBatchTests
     {
         var store = await CleanAsync();
         var removal = new Removal(store, TreeStore.Key(5)) { KnowsHash = true };
-        if (isCut)
-        {
-            await TogetherAsync(store, store.Read(First(store), 3), removal);
-        }
-        else
-        {
-            await store.WriteAsync(6, value: 9);
-            await TogetherAsync(store, removal);
-        }
+        await (isCut ? (Task)store.CleanAsync(await store.ReadAsync(First(store), 3)) : store.WriteAsync(6, value: 9));
+        await TogetherAsync(store, removal);
 
         Assert.False(removal.WasUnchanged);
         Assert.NotEqual(0, store.Described.Dirty);
@@ -152,12 +141,12 @@ public sealed class OneBatchTests
     public async Task A_hash_read_before_a_removal_does_not_replace_the_leaf()
     {
         var store = await CleanAsync();
-        var before = store.Read(First(store));
+        var before = await store.ReadAsync(First(store));
         await TogetherAsync(store, new Removal(store, TreeStore.Key(5)) { KnowsHash = true });
         Assert.False(await store.CleanAsync(before));
-        var together = store.Read(First(store));
+        var together = await store.ReadAsync(First(store));
         await TogetherAsync(store, new Removal(store, TreeStore.Key(6)) { KnowsHash = true }, together);
-        Assert.False(together.WasUnchanged);
+        Assert.Equal(0, together.Hashed);
         Assert.Equal(new TableLeaves(2, 0, 18), store.Described);
         await AssertTrueAsync(store);
     }
@@ -186,7 +175,7 @@ public sealed class OneBatchTests
     {
         var store = new TreeStore(_disk);
         await FillAsync(store);
-        Assert.True(await store.CleanAsync(store.Read(store.View(0), 10)));
+        Assert.True(await store.CleanAsync(await store.ReadAsync(store.View(0), 10)));
         return store;
     }
 
@@ -214,9 +203,9 @@ public sealed class OneBatchTests
             Assert.True(turn < 10, "a dirty leaf does not become clean");
             store.Leaves.Tick();
             store.Time.Advance(TimeSpan.FromMinutes(1));
-            foreach (var view in store.Leaves.TakeDirty(long.MaxValue, static _ => true))
+            foreach (var view in store.Leaves.TakeDirty(long.MaxValue))
             {
-                Assert.True(await store.CleanAsync(store.Read(view)));
+                Assert.True(await store.CleanAsync(await store.ReadAsync(view)));
             }
         }
 
@@ -254,9 +243,9 @@ public sealed class OneBatchTests
             AppendChanged(batch);
             if (KnowsHash)
             {
-                var leaf = Basis.Leaves[0].Leaf;
-                var hash = keys.Aggregate(leaf.Hash, static (hash, key) => hash - EntryHash.OfBytes(key, [1]));
-                LeafAfter = Leaf.Clean(leaf.Start, hash, leaf.Count - keys.Length, long.MaxValue);
+                var leaf = Basis.Leaves[0].Leaf.Record;
+                var hash = keys.Aggregate(leaf.Sum.Hash, static (hash, key) => hash - EntryHash.OfBytes(key, [1]));
+                SumAfter = new LeafSum(hash, leaf.Sum.Count - keys.Length, long.MaxValue, 0);
             }
         }
 

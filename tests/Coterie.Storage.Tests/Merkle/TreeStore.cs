@@ -11,10 +11,13 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Coterie.Storage.Tests.Merkle;
 
-/// <summary>One process's store, writer and leaves. The disk outlives it.</summary>
+/// <summary>One process's store, writer and leaves. The disk outlives it. Its values are not rows, so no write is summed.</summary>
+[System.Diagnostics.CodeAnalysis.SuppressMessage("Design", "CA1001", Justification = "A snapshot of the memory engine holds no resource.")]
 internal sealed class TreeStore
 {
     public const uint Table = 7;
+
+    private LeafSnapshot? _snapshot;
 
     public TreeStore(MemoryDisk disk, FakeTimeProvider? time = null, Func<TimeSpan>? latency = null)
     {
@@ -64,21 +67,32 @@ internal sealed class TreeStore
         return views;
     }
 
-    /// <summary>Hashes the leaf, split at the given keys, and returns the write that marks it clean.</summary>
-    public CleanWrite Read(in LeafView view, params int[] cuts)
+    public static Leaf Clean(byte[] start, UInt128 hash, long count, long oldestPurgeable) =>
+        new(start, new LeafRecord(LeafState.Clean, new LeafSum(hash, count, oldestPurgeable, 0)));
+
+    /// <summary>Hashes the leaf from a new snapshot, split at the given keys, and returns the write that makes it clean.</summary>
+    public async Task<LeafRewrite> ReadAsync(LeafView view, params int[] cuts)
     {
-        var leaves = new KeyRange(view.Start, view.End).CutAt([.. cuts.Select(Key)]).Select(range =>
+        _snapshot?.Dispose();
+        var snapshot = _snapshot = new LeafSnapshot(Leaves, Engine, [view.Leaf]);
+        Assert.True(Writer.TryEnqueue(snapshot));
+        Assert.Equal(WriteResult.Durable, await snapshot.Done.WaitAsync(TimeSpan.FromSeconds(30)));
+        var end = snapshot.Views is [var current] ? current.End : view.End;
+        var leaves = new KeyRange(view.Start, end).CutAt([.. cuts.Select(Key)]).Select(range =>
         {
-            var (hash, count) = HashOf(Engine, range.Lower, range.Upper);
-            return Leaf.Clean(range.Lower, hash, count, long.MaxValue);
+            var (hash, count) = HashOf(snapshot.Store!, range.Lower, range.Upper);
+            return Clean(range.Lower, hash, count, long.MaxValue);
         });
-        return new CleanWrite(Leaves, view, [.. leaves]);
+        return new LeafRewrite(Leaves, snapshot, view.Leaf, [.. leaves]);
     }
 
-    public async Task<bool> CleanAsync(CleanWrite write)
+    /// <returns>Whether the leaf got a hash.</returns>
+    public async Task<bool> CleanAsync(LeafRewrite write)
     {
         Assert.True(Writer.TryEnqueue(write));
-        return await write.Done.WaitAsync(TimeSpan.FromSeconds(30)) == WriteResult.Durable && write.WasUnchanged;
+        var result = await write.Done.WaitAsync(TimeSpan.FromSeconds(30));
+        _snapshot?.Dispose();
+        return result == WriteResult.Durable && write.Hashed > 0;
     }
 
     public byte[]? Record(byte[] start)
@@ -103,11 +117,10 @@ internal sealed class TreeStore
         var clean = 0;
         for (var i = 0; i < records.Count; i++)
         {
-            var leaf = Leaf.Decode(records[i].Start, records[i].Record);
-            if (leaf.IsClean)
+            if (LeafRecord.Read(records[i].Record) is { State: LeafState.Clean, Sum: var leaf })
             {
                 clean++;
-                Assert.Equal((leaf.Hash, leaf.Count), HashOf(engine, leaf.Start, i + 1 < records.Count ? records[i + 1].Start : MerkleLeaves.EndOfTable(Table)));
+                Assert.Equal((leaf.Hash, leaf.Count), HashOf(engine, records[i].Start, i + 1 < records.Count ? records[i + 1].Start : MerkleLeaves.EndOfTable(Table)));
             }
         }
 
@@ -121,7 +134,7 @@ internal sealed class TreeStore
         return lower;
     }
 
-    private static (UInt128 Hash, long Count) HashOf(IStorageEngine engine, byte[] lower, byte[] upper)
+    private static (UInt128 Hash, long Count) HashOf(IStorageReader engine, byte[] lower, byte[] upper)
     {
         UInt128 hash = 0;
         var count = 0L;
@@ -156,24 +169,5 @@ internal sealed class TreeStore
         }
 
         public void Completed(WriteResult result) => _result.SetResult(result);
-    }
-}
-
-/// <summary>Replaces a leaf with rehashed leaves, unless the leaf has been written to since it was read.</summary>
-internal sealed class CleanWrite(MerkleLeaves leaves, LeafView view, IReadOnlyList<Leaf> read)
-    : OptimisticWrite(leaves, new LeafBasis([(view.Leaf, view.LastBatch)]))
-{
-    private readonly MerkleLeaves _leaves = leaves;
-
-    public override int Bytes => 64;
-
-    protected override void AppendUnchanged(StorageBatch batch)
-    {
-        foreach (var leaf in read)
-        {
-            leaf.PutRecord(batch);
-        }
-
-        _leaves.Replace(view.Leaf, read);
     }
 }

@@ -23,10 +23,11 @@ internal static class RepairMeter
     {
         var counters = node.Counters.Trees;
         Gauge(meter, "tree_leaves", "Leaves of the trees that replicas compare", () => Sum(node.Leaves, static table => table.Leaves));
-        Gauge(meter, "tree_leaves_dirty", "Leaves written to since they were last read", () => Sum(node.Leaves, static table => table.Dirty));
-        Counter(meter, "tree_clean_leaves_read", "Clean leaves read again, to verify their hash", () => counters.CleanLeavesRead.Value);
-        Counter(meter, "tree_leaves_wrong", "Clean leaves that did not match their hash and were corrected", () => counters.LeavesWrong.Value);
-        Counter(meter, "tree_leaves_rehashed", "Leaves read again after they were written to", () => counters.LeavesHashed.Value);
+        Gauge(meter, "tree_leaves_dirty", "Leaves that have no hash until they are read", () => Sum(node.Leaves, static table => table.Dirty));
+        Counter(meter, "tree_clean_leaves_read", "Leaves read again, to verify their hash", () => counters.CleanLeavesRead.Value);
+        Counter(meter, "tree_leaves_wrong", "Leaves whose rows did not match their hash, here or on a replica that this node compared",
+            () => counters.LeavesWrong.Value + node.Counters.Repair.Total().LeavesWrong);
+        Counter(meter, "tree_leaves_rehashed", "Leaves that got their hash by being read", () => counters.LeavesHashed.Value);
         Counter(meter, "tree_rows_read", "Rows read to keep the trees current and to answer other replicas about them", () => counters.RowsRead.Value);
         Counter(meter, "tree_rows_repaired", "Rows taken from other replicas because they were missing or older here", () => counters.RowsRepaired.Value);
         Counter(meter, "tree_repairs_refused", "Pages of rows refused as outdated, or as a second copy", () => counters.RepairsRefused.Value);

@@ -33,9 +33,13 @@ public sealed record TreeReport(
     IReadOnlyList<TreePartReport> Parts,
     TreeLeafReport? Leaf);
 
-/// <param name="Hash">The sum of the entry hashes, as 32 hex digits. Null if too much has changed to rehash for one request.</param>
+/// <param name="Hash">The sum of the entry hashes, as 32 hex digits. Null if too much must be read to compare it.</param>
 /// <param name="Rows">The number of entries.</param>
-public sealed record TreeHashReport(string? Hash, long Rows);
+public sealed record TreeHashReport(string? Hash, long Rows)
+{
+    /// <summary>Whether <see cref="Rows"/> is an estimate, because some entries were written since they were counted.</summary>
+    public bool Estimated { get; init; }
+}
 
 /// <param name="Equal">True if both replicas know their hash of the subrange and the hashes match.</param>
 public sealed record TreePartReport(string Lower, string Upper, TreeHashReport Left, TreeHashReport Right, bool Equal);

@@ -105,7 +105,8 @@ internal sealed class TreeRoutes(CoterieNode node, string datacenter)
 
     private static RowVersionReport? Version(TableSchema table, byte[] key, byte[]? row) => row is null ? null : RowDescription.VersionOf(table, key, row);
 
-    private static TreeHashReport Hash(RangeHash hash) => new(hash.IsKnown ? hash.Hash.ToString("x32", CultureInfo.InvariantCulture) : null, hash.Count);
+    private static TreeHashReport Hash(RangeHash hash) =>
+        new(hash.IsKnown ? hash.Hash.ToString("x32", CultureInfo.InvariantCulture) : null, hash.Count) { Estimated = hash.IsSummed };
 
     private static string Hex(byte[] bytes) => Convert.ToHexStringLower(bytes);
 

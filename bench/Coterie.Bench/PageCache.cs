@@ -1,0 +1,34 @@
+using System.Runtime.InteropServices;
+
+namespace Coterie.Bench;
+
+/// <summary>The operating system's cache of files.</summary>
+internal static partial class PageCache
+{
+    private const int DontNeed = 4;
+
+    /// <summary>Evicts the nodes' SST files from the page cache.</summary>
+    public static void Drop(BenchCluster cluster)
+    {
+        var stores = Enumerable.Range(0, 3).Select(node => cluster.Node(node).StoreDirectory);
+        foreach (var file in stores.SelectMany(static store => Directory.EnumerateFiles(store, "*.sst")))
+        {
+            try
+            {
+                using var handle = File.OpenHandle(file, access: FileAccess.ReadWrite, share: FileShare.ReadWrite);
+
+                // Pages that are not written yet would stay.
+                RandomAccess.FlushToDisk(handle);
+                _ = Advise((int)handle.DangerousGetHandle(), 0, 0, DontNeed);
+            }
+            catch (FileNotFoundException)
+            {
+                // A compaction has removed the file meanwhile.
+            }
+        }
+    }
+
+    [LibraryImport("libc", EntryPoint = "posix_fadvise")]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    private static partial int Advise(int file, long offset, long length, int advice);
+}

@@ -1,0 +1,110 @@
+using System.Buffers.Binary;
+using System.Diagnostics;
+using Coterie.Clients.Cql;
+using Coterie.Model.Consistency;
+using Coterie.Processes.Fixtures;
+using Coterie.Protocol;
+using Coterie.Tools.LoadGenerator;
+using static Coterie.Bench.FixedRateComparison;
+
+namespace Coterie.Bench;
+
+/// <summary>
+/// Compares with the <see cref="Baseline"/> the loads for which summed Merkle leaves must still be read: those that split leaves, and those
+/// that may give replicas the same write a different number of times. Replicas are compared several times in each turn.
+/// </summary>
+internal static class UpkeepCase
+{
+    private const int Rows = 300_000;
+    private const int Rate = 1_000;
+    private const int Turns = 2;
+    private const int RacedRows = 2_000;
+    private const int Devices = 1_000;
+    private const int Clients = 10;
+
+    /// <summary>As for <see cref="ReleaseCase"/> with its read pool, whose work depends on when comparisons run.</summary>
+    private const double CpuBound = 1.2;
+
+    private static readonly string[] Kinds = ["grow", "log", "conditional", "counter", "feed", "race", "read-back"];
+
+    /// <param name="seconds">The length of a turn.</param>
+    /// <param name="kinds">The loads to measure; all if empty.</param>
+    public static async Task RunAsync(int seconds, string[] kinds)
+    {
+        await using var comparison = new FixedRateComparison();
+        await comparison.StartAsync(Rows, "--Repair:Interval=5s");
+        foreach (var kind in kinds.Length > 0 ? kinds : Kinds)
+        {
+            await comparison.PrepareAsync(cluster => PrepareAsync(cluster, kind));
+            await comparison.SettleAsync();
+            await comparison.CompareAsync($"{kind} while warming up", turns: 1, TurnAsync);
+            var ratios = await comparison.CompareAsync(kind, Turns, TurnAsync);
+            Verdict.AtMost($"CPU time of the load {kind}, against the baseline", ratios.Cpu, CpuBound, aim: 1);
+
+            Task<TurnReport> TurnAsync(BenchCluster cluster, LoadOptions load) =>
+                kind == "read-back" ? ReadBackAsync(cluster, seconds) : Task.FromResult(Run(load, Rate, seconds));
+        }
+    }
+
+    private static async Task<LoadOptions> PrepareAsync(BenchCluster cluster, string kind)
+    {
+        var load = await cluster.LoadOfAsync("k.load", Rows);
+        return kind switch
+        {
+            "grow" => load with { Rows = long.MaxValue },
+            "log" => await FilledAsync(
+                cluster, load with { Rows = Devices },
+                "CREATE TABLE k.log (id bigint, at timeuuid, v blob, PRIMARY KEY (id, at)) WITH default_time_to_live = 86400",
+                "INSERT INTO k.log (id, at, v) VALUES (?, now(), ?)"),
+            "conditional" => load with
+            {
+                WriteId = await cluster.PrepareAsync("UPDATE k.load SET value = ? WHERE id = ? IF EXISTS"),
+                ValueFirst = true,
+            },
+            "counter" => await FilledAsync(
+                cluster, load with { ValueBytes = sizeof(long), ValueFirst = true },
+                "CREATE TABLE k.counts (id bigint PRIMARY KEY, n counter)",
+                "UPDATE k.counts SET n = n + ? WHERE id = ?"),
+            "feed" => await FilledAsync(
+                cluster, load with { Rows = Rows / 3 },
+                "CREATE TABLE k.fed (id bigint PRIMARY KEY, v blob) WITH feed = {'shards': 4}",
+                "INSERT INTO k.fed (id, v) VALUES (?, ?)"),
+            "race" => load with { Rows = RacedRows, Workload = LoadWorkload.Mixed },
+            "read-back" => load,
+            _ => throw new ArgumentException($"The loads are {string.Join(", ", Kinds)}.", nameof(kind)),
+        };
+    }
+
+    private static async Task<LoadOptions> FilledAsync(BenchCluster cluster, LoadOptions load, string create, string write)
+    {
+        await using var client = await cluster.ConnectAsync(0);
+        await client.AskAsync(create);
+        load = load with { WriteId = await cluster.PrepareAsync(write) };
+        new LoadLoop(load with { Connections = 3 }).Fill(CancellationToken.None);
+        return load;
+    }
+
+    /// <summary>Writes a row at ONE and reads it at ALL through the next node, which causes as many read repairs as a program can.</summary>
+    private static async Task<TurnReport> ReadBackAsync(BenchCluster cluster, int seconds)
+    {
+        var all = await Task.WhenAll(Enumerable.Range(0, Clients).Select(async number =>
+        {
+            await using NodeClient writer = await cluster.ConnectAsync(number % 3), reader = await cluster.ConnectAsync((number + 1) % 3);
+            using var timer = new PeriodicTimer(TimeSpan.FromSeconds((double)Clients / Rate));
+            var (times, id) = (new List<double>(), new byte[sizeof(long)]);
+            for (var watch = Stopwatch.StartNew(); watch.Elapsed.TotalSeconds < seconds && await timer.WaitForNextTickAsync();)
+            {
+                var began = watch.Elapsed;
+                BinaryPrimitives.WriteInt64BigEndian(id, Random.Shared.Next(Rows));
+                var now = (DateTimeOffset.UtcNow - DateTimeOffset.UnixEpoch).Ticks / TimeSpan.TicksPerMicrosecond;
+                await writer.ExecuteAsync(new WireStatement("INSERT INTO k.load (id, value) VALUES (?, ?)", [id, id]), ConsistencyLevel.One, now);
+                await reader.ExecuteAsync(new WireStatement("SELECT value FROM k.load WHERE id = ?", [id]), ConsistencyLevel.All, now);
+                times.Add((watch.Elapsed - began).TotalMilliseconds);
+            }
+
+            return times;
+        }));
+        var sorted = all.SelectMany(static times => times).Order().ToList();
+        return new TurnReport(sorted.Count, 0, sorted[sorted.Count / 2], sorted[sorted.Count * 99 / 100], sorted[sorted.Count * 999 / 1_000]);
+    }
+}
