@@ -87,6 +87,9 @@ internal static unsafe partial class RocksNativeOptions
 
     // Column families.
     [LibraryImport(Library)]
+    internal static partial void rocksdb_options_set_memtable_vector_rep(nint options);
+
+    [LibraryImport(Library)]
     internal static partial void rocksdb_options_set_write_buffer_size(nint options, nuint bytes);
 
     [LibraryImport(Library)]

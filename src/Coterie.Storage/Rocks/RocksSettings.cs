@@ -48,6 +48,10 @@ internal sealed class RocksSettings : IDisposable
         Families[(int)StorageArea.Hints] = FamilyOptions(Math.Min(options.WriteBufferBytes, HintsWriteBufferBytes));
         Families[(int)StorageArea.Raft] = FamilyOptions(options.WriteBufferBytes);
         Families[(int)StorageArea.Trees] = FamilyOptions(Math.Min(options.WriteBufferBytes, LocalWriteBufferBytes));
+
+        // Each write stores its leaf's record, and only a start reads them. A memtable that is sorted when it is flushed costs least.
+        rocksdb_options_set_memtable_vector_rep(Families[(int)StorageArea.Trees]);
+        rocksdb_options_set_memtable_prefix_bloom_size_ratio(Families[(int)StorageArea.Trees], 0);
         Families[(int)StorageArea.Indexes] = FamilyOptions(options.WriteBufferBytes);
         Families[(int)StorageArea.Agreements] = FamilyOptions(options.WriteBufferBytes, FlushesAndCompactions);
         Array.ForEach(Families, family => rocksdb_options_set_disable_auto_compactions(family, options.CompactionDamage is null ? 0 : 1));
