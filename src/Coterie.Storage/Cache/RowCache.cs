@@ -23,6 +23,7 @@ public sealed class RowCache : IWriteListener
     private readonly RowMergeFunction _merge;
     private readonly CacheShard[] _shards;
     private readonly PooledBuffer _merged = new();
+    private readonly BlockCacheOdds _odds = new();
 
     /// <param name="engine">The engine that is read on a miss.</param>
     /// <param name="merge">The engine's merge function.</param>
@@ -69,8 +70,18 @@ public sealed class RowCache : IWriteListener
             return found;
         }
 
+        if (cachedOnly && _odds.TakeSkip())
+        {
+            return GetResult.NotCached;
+        }
+
         var before = destination.Length;
         var result = _engine.Get(StorageArea.Data, key, destination, cachedOnly);
+        if (cachedOnly)
+        {
+            _odds.Note(result);
+        }
+
         if (result != GetResult.NotCached)
         {
             shard.Add(hash, key, result == GetResult.Found, destination.Span[before..], permit, isSelected: selector is not null);
