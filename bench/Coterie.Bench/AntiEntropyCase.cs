@@ -16,18 +16,15 @@ internal static class AntiEntropyCase
     private const int LoadedRows = 100_000;
 
     // Bounds on the rows that a node reads for each write, and on the bytes that a repair sends just after a load. Both are counts
-    // and not times. They measured 2.00 and 2,502 at both table sizes.
-    private const int RowsPerWriteBound = 4;
+    // and not times. They measured 0 and about 2,500.
+    private const double RowsPerWriteBound = 0.1;
     private const int BytesSentBound = 8_000;
 
     /// <summary>The bound on the duration of a repair under writes. Measured: 19 s with 2 million rows, and 47 s with 20 million.</summary>
     private const int RepairSecondsBound = 120;
 
-    /// <summary>
-    /// An estimate of the rows that a node must hash again after a crash: one Merkle leaf for each write of the last three seconds.
-    /// Writes hit large leaves more often than small ones, so each leaf is counted as 512 rows.
-    /// </summary>
-    private const double RowsOfRecentLeaves = 3 * Rate * 512;
+    /// <summary>Leaves are stored with their writes, so a crash leaves none to read. This allows for a few that were being split.</summary>
+    private const int RowsAfterCrashBound = 10_000;
 
     /// <summary>How long the scattered writes run: a little longer than the interval of background comparisons.</summary>
     private static readonly TimeSpan Round = TimeSpan.FromSeconds(65);
@@ -111,11 +108,7 @@ internal static class AntiEntropyCase
         await cluster.StartNodeAsync(2, OnRequestOnly);
         await cluster.SettleAsync();
         var read = await cluster.MetricAsync(RowsRead, node: 2);
-
-        // Some random writes hit the same leaf, so the bound stays below the table's size. Measured: 0.8 million rows read
-        // of 2 million, and 1.6 million of 20 million.
-        var bound = rows * (1 - Math.Exp(-RowsOfRecentLeaves / rows));
-        Verdict.AtMost($"rows read after kill -9 under {Rate} writes a second", read, bound);
+        Verdict.AtMost($"rows read after kill -9 under {Rate} writes a second", read, RowsAfterCrashBound);
     }
 
     /// <returns>The number of writes.</returns>

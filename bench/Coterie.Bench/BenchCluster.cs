@@ -260,7 +260,8 @@ internal sealed class BenchCluster : IAsyncDisposable
     public Task<double> TreeRowsReadAsync() => MetricAsync("coterie_tree_rows_read_total");
 
     /// <summary>The bytes that the nodes have read from their disks, apart from those of compactions.</summary>
-    public long BytesRead() => _processes.OfType<CoterieProcess>().Sum(static process => ProcessFigures.BytesReadExcept(process.Id, "rocksdb:"));
+    public long BytesRead() =>
+        _processes.OfType<CoterieProcess>().Sum(static process => ProcessFigures.BytesReadExcept(process.Id, "rocksdb:"));
 
     /// <summary>CPU seconds that the nodes have used.</summary>
     public double CpuSeconds() => _processes.Where(static process => process is not null).Sum(static process => ProcessFigures.CpuSeconds(process!.Id));

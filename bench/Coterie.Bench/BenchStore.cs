@@ -18,7 +18,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Coterie.Bench;
 
-/// <summary>A standalone store in a temporary directory: RocksDB, one table's Merkle tree leaves, and a writer that keeps them current.</summary>
+/// <summary>A standalone store in a temporary directory: RocksDB, one table's Merkle leaves, and a writer.</summary>
 internal sealed class BenchStore : IAsyncDisposable
 {
     private const int InFlight = 256;
@@ -87,7 +87,7 @@ internal sealed class BenchStore : IAsyncDisposable
         }
     }
 
-    public IAsyncDisposable StartKeeper(TreeOptions options, MerkleCounters counters)
+    private Upkeep StartKeeper(TreeOptions options, MerkleCounters counters)
     {
         var tables = new LiveTables(_table);
         var hasher = new LeafHasher(Engine, Writer, Leaves, TimeProvider.System, counters, NullLogger<LeafHasher>.Instance);

@@ -49,13 +49,19 @@ internal sealed class FixedRateComparison : IAsyncDisposable
         }
     }
 
-    /// <summary>Waits until both clusters have hashed the rows that were written.</summary>
-    public Task SettleAsync() => Task.WhenAll(_clusters.Select(static cluster => cluster.SettleAsync()));
+    /// <summary>Waits until both clusters have hashed and compacted the rows that were written.</summary>
+    public Task SettleAsync() => Task.WhenAll(_clusters.Select(static async cluster =>
+    {
+        await cluster.SettleAsync();
+        await Polling.UntilAsync(
+            "compactions have ended", TimeSpan.FromSeconds(1),
+            async () => await cluster.MetricAsync("coterie_storage_compaction_debt_bytes") == 0);
+    }));
 
     /// <summary>Runs the prepared load in both clusters, after a warm-up.</summary>
     /// <param name="kind">The requests: write or read.</param>
     /// <param name="seconds">The length of a turn.</param>
-    public Task<Ratios> CompareAsync(string kind, int rate, int seconds, int turns)
+    public Task<Ratios> CompareAsync(string kind, int? rate, int seconds, int turns)
     {
         var workload = Enum.Parse<LoadWorkload>(kind, ignoreCase: true);
         foreach (var (cluster, load) in _clusters.Zip(_loads))
@@ -81,7 +87,8 @@ internal sealed class FixedRateComparison : IAsyncDisposable
         Cost.Print(kind, rounds.ConvertAll(static round => round.Select(static turn => turn.Cost).ToArray()));
         var (p50, p99) = (Latency("p50", static report => report.P50Ms), Latency("p99", static report => report.P99Ms));
         Latency("p99.9", static report => report.P999Ms);
-        var (rows, blocks) = (Read("rows read for Merkle trees", static turn => turn.RowsRead), Read("disk blocks", static turn => turn.BlocksRead));
+        var rows = Read("rows read for Merkle trees", static turn => turn.RowsRead);
+        var blocks = Read("disk blocks", static turn => turn.BlocksRead);
         Verdict.Require($"no {kind} failed", costs.Sum(static cost => cost.Errors) == 0);
         return new Ratios(costs[0].Microseconds() / costs[1].Microseconds(), p50, p99, rows, blocks);
 
@@ -93,16 +100,18 @@ internal sealed class FixedRateComparison : IAsyncDisposable
 
         double Read(string name, Func<Turn, double> figure)
         {
-            var each = sides.ConvertAll(side => rounds.Sum(round => figure(round[side])) / costs[side].Requests / _clusters[side].Servers.Count);
+            var each = sides.ConvertAll(
+                side => rounds.Sum(round => figure(round[side])) / costs[side].Requests / _clusters[side].Servers.Count);
             Console.WriteLine($"  {each[0],7:F3} {each[1],7:F3}  {name}, on one node");
             return each[0];
         }
     }
 
-    /// <summary>Sends a load's requests at a fixed rate.</summary>
-    public static TurnReport Run(LoadOptions load, int rate, int seconds)
+    /// <param name="rate">The requests in a second; null for as many as the nodes answer, with 384 in flight.</param>
+    public static TurnReport Run(LoadOptions load, int? rate, int seconds)
     {
-        var report = new LoadLoop(load with { Connections = 3, Rate = rate, Duration = TimeSpan.FromSeconds(seconds) }).Run(CancellationToken.None);
+        load = load with { Connections = 3, InFlight = rate is null ? 128 : load.InFlight };
+        var report = new LoadLoop(load with { Rate = rate, Duration = TimeSpan.FromSeconds(seconds) }).Run(CancellationToken.None);
         return new TurnReport(report.Operations, report.Errors.Values.Sum(), report.P50Ms, report.P99Ms, report.P999Ms);
     }
 

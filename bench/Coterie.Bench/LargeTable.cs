@@ -29,7 +29,7 @@ internal static class LargeTable
     public static Task<BenchCluster> StartAsync(int rows, params string[] settings) =>
         StartAsync(CoterieCommand.Path, rows, sharesFiles: true, settings);
 
-    /// <summary>Starts a cluster of the <see cref="Baseline"/>. Its data is built apart, since it may need an earlier format level.</summary>
+    /// <summary>Starts a cluster of the <see cref="Baseline"/>. Its data is built apart, at its own format level.</summary>
     public static async Task<BenchCluster> StartBaselineAsync(int rows, params string[] settings) =>
         await StartAsync(await Baseline.PathAsync(), rows, sharesFiles: true, settings, $"{rows}-baseline");
 

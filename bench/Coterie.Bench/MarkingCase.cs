@@ -5,7 +5,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Coterie.Bench;
 
-/// <summary>Measures how much time marking Merkle tree leaves dirty adds to a RocksDB write, by alternating runs with and without marking. The table is first
+/// <summary>Measures how much time updating Merkle leaves adds to a RocksDB write, by alternating runs with and without marking. The table is first
 /// filled and split into leaves, as on a long-running node.</summary>
 internal static class MarkingCase
 {

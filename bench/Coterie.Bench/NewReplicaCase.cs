@@ -16,7 +16,8 @@ internal static class NewReplicaCase
 
     public static async Task RunAsync(int rows)
     {
-        foreach (var (name, add) in new (string, Func<BenchCluster, Task>)[] { ("refill", RefillAsync), ("join", static one => one.JoinAsync()) })
+        (string, Func<BenchCluster, Task>)[] ways = [("refill", RefillAsync), ("join", static cluster => cluster.JoinAsync())];
+        foreach (var (name, add) in ways)
         {
             var ours = await MeasureAsync(await LargeTable.StartAsync(rows), rows, add);
             var theirs = await MeasureAsync(await LargeTable.StartBaselineAsync(rows), rows, add);
@@ -57,6 +58,7 @@ internal static class NewReplicaCase
     private sealed record Figure(double Seconds, double ComparedSeconds, double CpuSeconds, double Readings)
     {
         public override string ToString() =>
-            $"{Seconds:F1} s, and {ComparedSeconds:F1} s for the comparison; {CpuSeconds:F1} s of CPU time; two nodes read the table {Readings:F2} times";
+            $"{Seconds:F1} s, and {ComparedSeconds:F1} s for the comparison; {CpuSeconds:F1} s of CPU time; "
+            + $"two nodes read the table {Readings:F2} times";
     }
 }

@@ -76,9 +76,6 @@ switch (args.FirstOrDefault())
     case "anti-entropy":
         await AntiEntropyCase.RunAsync(number ?? 2_000_000);
         break;
-    case "keeper":
-        await TreeUpkeepCase.RunAsync(number ?? 2_000_000);
-        break;
     case "count":
         await CountCase.RunAsync(number ?? 1_000_000);
         break;
@@ -170,7 +167,7 @@ switch (args.FirstOrDefault())
         Console.Error.WriteLine(
             "cases: marks [PAIRS], survey, drift [ROWS], drift-one-partition [ROWS], refill [ROWS], join [ROWS], grow [ROWS], "
             + "restore [ROWS], ingest [ROWS], scale [ROWS], "
-            + "steady [SECONDS], handoff [WRITES], idle [SECONDS], conditional [SECONDS [KIND ...]], sweep [ROWS], keeper [ROWS], "
+            + "steady [SECONDS], handoff [WRITES], idle [SECONDS], conditional [SECONDS [KIND ...]], sweep [ROWS], "
             + "anti-entropy [ROWS], expiry [ROWS [text] [away]], upload [ROWS], regions [ROWS], appends, streams [EVENTS], "
             + "compression [ROWS [random]], background [ROWS], machines [NODES], release [ROUNDS [KIND ...]], "
             + "light [SECONDS [KIND ...]], scattered [ROWS [KIND ...]], start [STARTS], upkeep [SECONDS [KIND ...]], "

@@ -14,7 +14,7 @@ internal static class ScatteredCase
     private const double WriteBound = 0.55;
     private const double ReadBound = 0.8;
 
-    /// <summary>Rows and disk blocks for each write. Only comparisons of replicas read any: the leaves at the ends of token ranges.</summary>
+    /// <summary>Rows and disk blocks for each write. Only comparisons read any, at the ends of token ranges.</summary>
     private const double ReadForWriteBound = 0.1;
 
     /// <param name="kinds">The requests to measure: write, read, or both if empty.</param>
@@ -26,7 +26,8 @@ internal static class ScatteredCase
         foreach (var kind in kinds.Length > 0 ? kinds : ["write", "read"])
         {
             var ratios = await comparison.CompareAsync(kind, Rate, SecondsOfTurn, Turns);
-            Verdict.AtMost($"CPU time of a {kind} to {rows:N0} rows, against the baseline", ratios.Cpu, kind == "write" ? WriteBound : ReadBound);
+            var bound = kind == "write" ? WriteBound : ReadBound;
+            Verdict.AtMost($"CPU time of a {kind} to {rows:N0} rows, against the baseline", ratios.Cpu, bound);
             if (kind == "write")
             {
                 Verdict.AtMost("rows that a node reads for each write", ratios.RowsRead, ReadForWriteBound);

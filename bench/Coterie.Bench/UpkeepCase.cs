@@ -84,7 +84,7 @@ internal static class UpkeepCase
         return load;
     }
 
-    /// <summary>Writes a row at ONE and reads it at ALL through the next node, which causes as many read repairs as a program can.</summary>
+    /// <summary>Writes a row at ONE and reads it at ALL through the next node, to cause many read repairs.</summary>
     private static async Task<TurnReport> ReadBackAsync(BenchCluster cluster, int seconds)
     {
         var all = await Task.WhenAll(Enumerable.Range(0, Clients).Select(async number =>
@@ -97,7 +97,8 @@ internal static class UpkeepCase
                 var began = watch.Elapsed;
                 BinaryPrimitives.WriteInt64BigEndian(id, Random.Shared.Next(Rows));
                 var now = (DateTimeOffset.UtcNow - DateTimeOffset.UnixEpoch).Ticks / TimeSpan.TicksPerMicrosecond;
-                await writer.ExecuteAsync(new WireStatement("INSERT INTO k.load (id, value) VALUES (?, ?)", [id, id]), ConsistencyLevel.One, now);
+                var insert = new WireStatement("INSERT INTO k.load (id, value) VALUES (?, ?)", [id, id]);
+                await writer.ExecuteAsync(insert, ConsistencyLevel.One, now);
                 await reader.ExecuteAsync(new WireStatement("SELECT value FROM k.load WHERE id = ?", [id]), ConsistencyLevel.All, now);
                 times.Add((watch.Elapsed - began).TotalMilliseconds);
             }
@@ -105,6 +106,8 @@ internal static class UpkeepCase
             return times;
         }));
         var sorted = all.SelectMany(static times => times).Order().ToList();
-        return new TurnReport(sorted.Count, 0, sorted[sorted.Count / 2], sorted[sorted.Count * 99 / 100], sorted[sorted.Count * 999 / 1_000]);
+        return new TurnReport(sorted.Count, 0, At(0.5), At(0.99), At(0.999));
+
+        double At(double share) => sorted[(int)(sorted.Count * share)];
     }
 }

@@ -31,6 +31,7 @@ internal static partial class RepairLog
     [LoggerMessage(
         3008,
         LogLevel.Warning,
-        "In {Leaves} leaves of {Keyspace}.{Table}, replicas that got the same writes have different rows. Check the disk and memory of {Suspects}")]
+        "In {Leaves} leaves of {Keyspace}.{Table}, replicas that got the same writes have different rows. "
+            + "Check the disk and memory of {Suspects}")]
     public static partial void LeavesWrong(this ILogger logger, long leaves, string keyspace, string table, string suspects);
 }

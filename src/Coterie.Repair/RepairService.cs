@@ -1,4 +1,3 @@
-using Coterie.Cluster.Clocks;
 using Coterie.Cluster.Transport;
 using Coterie.Model.Messages;
 using Coterie.Model.Metadata;
@@ -16,11 +15,6 @@ namespace Coterie.Repair;
 /// </summary>
 public sealed class RepairService : BackgroundLoop
 {
-    private const int AttemptsMax = 30;
-
-    /// <summary>The comparisons of a handover that run at once. Most find equal trees, and only wait for round trips.</summary>
-    private const int HandoverLanes = 8;
-
     private static readonly TimeSpan Tick = TimeSpan.FromSeconds(1);
 
     /// <summary>How long a background comparison may keep those of other tables waiting.</summary>
@@ -35,17 +29,12 @@ public sealed class RepairService : BackgroundLoop
     private readonly RepairSchedule _schedule;
     private readonly long _started;
     private readonly TrackedLock _lock = new();
-    private readonly List<Task> _runs = [];
-
-    /// <summary>The keys of the targets that runs are comparing. A background exchange of one would make the run's fail.</summary>
-    private readonly List<string> _inRuns = [];
-
-    private bool _isDisposed;
+    private readonly PairComparer _comparer;
+    private readonly RepairRuns _runs;
 
     // Changed only by the background loop.
     private readonly RunningComparisons _running = new();
     private readonly IdlePairs _resting = new();
-    private readonly PagePermits _pages = new();
     private ClusterMetadata? _followed;
     private List<RepairTarget> _targets = [];
 
@@ -55,31 +44,19 @@ public sealed class RepairService : BackgroundLoop
         _schedule = new RepairSchedule(parts.Cluster.Self, parts.Options);
         parts.Cluster.Liveness.Changed += LivenessChanged;
         _started = parts.Cluster.Time.GetTimestamp();
+        _comparer = new PairComparer(parts, Stopping);
+        _runs = new RepairRuns(parts, _comparer, Stopping);
     }
 
     private TimeSpan Now => _parts.Cluster.Time.GetElapsedTime(_started);
 
-    /// <summary>Starts, at once and unthrottled, the run's comparisons that this node drives. Their progress is recorded in the run.</summary>
-    /// <returns>False if the node is stopping and nothing was started.</returns>
-    public bool Begin(RepairRun run)
-    {
-        using (_lock.Enter())
-        {
-            if (_isDisposed)
-            {
-                return false;
-            }
-
-            _runs.RemoveAll(static task => task.IsCompleted);
-            _runs.Add(RunAsync(run));
-            return true;
-        }
-    }
+    /// <inheritdoc cref="RepairRuns.Begin"/>
+    public bool Begin(RepairRun run) => _runs.Begin(run);
 
     /// <summary>The repair state of every table and peer that this node drives.</summary>
     public IReadOnlyList<RepairPair> Pairs() =>
     [
-        .. from target in Targets()
+        .. from target in _comparer.Targets()
            where !target.IsAlone
            let state = _parts.Counters.StateOf(target.Key)
            group (state.EqualAt, state.Failure, CreatedAt: _parts.Counters.CreatedAt(target.Key))
@@ -98,22 +75,12 @@ public sealed class RepairService : BackgroundLoop
     public override async ValueTask DisposeAsync()
     {
         _parts.Cluster.Liveness.Changed -= LivenessChanged;
-        Task[] runs;
-        using (_lock.Enter())
-        {
-            _isDisposed = true;
-            runs = [.. _runs];
-        }
-
+        var runs = _runs.CloseAsync();
         await base.DisposeAsync();
-        await Task.WhenAll(runs);
+        await runs;
         await Tasks.EndOf(Task.WhenAll(_running.Tasks));
-        _pages.Dispose();
+        _comparer.Dispose();
     }
-
-    private bool IsStored(StorageId id) => _parts.Cluster.Metadata.Current.StoredTables.Any(table => table.StorageId == id);
-
-    private List<RepairTarget> Targets() => RepairTarget.DrivenBy(_parts.Cluster.Self, _parts.Cluster.Metadata.Current, _parts.Cluster.Maps);
 
     protected override async Task RunAsync()
     {
@@ -142,10 +109,10 @@ public sealed class RepairService : BackgroundLoop
             }
 
             var part = new RepairPart(target.Table.Keyspace, target.Table.Name, target.Peer, new ExchangeFigures());
-            part.Failure = IsInRun(target) ? "A run is comparing these replicas." : null;
+            part.Failure = _runs.Includes(target) ? "A run is comparing these replicas." : null;
             var task = part.Failure is not null
                 ? Task.CompletedTask
-                : CompareAsync(target, part, run: null, kind.IsAwaited ? null : ShareOfRate, AwaitsHints(kind));
+                : _comparer.CompareAsync(target, part, run: null, kind.IsAwaited ? null : ShareOfRate, AwaitsHints(kind));
             _running.Add(new Comparison(target, kind, kind.IsAwaited ? null : MarksOf(target, marks), part, task));
             _ = SignalAfterAsync(task);
 
@@ -166,14 +133,6 @@ public sealed class RepairService : BackgroundLoop
         }
 
         await RecordEndedAsync();
-    }
-
-    private bool IsInRun(RepairTarget target)
-    {
-        using (_lock.Enter())
-        {
-            return _inRuns.Contains(target.Key);
-        }
     }
 
     private bool AwaitsHints(TargetClass kind)
@@ -241,8 +200,8 @@ public sealed class RepairService : BackgroundLoop
         }
 
         _followed = metadata;
-        _targets = Targets();
-        ForgetAllBut(_targets);
+        _targets = _comparer.Targets();
+        _comparer.ForgetAllBut(_targets);
         _resting.Keep(_targets.Select(static target => target.Key).ToHashSet(StringComparer.Ordinal));
         using (_lock.Enter())
         {
@@ -305,183 +264,6 @@ public sealed class RepairService : BackgroundLoop
             return _schedule.Next(Now, _parts.Cluster.Liveness.IsAlive, _running) is { } next ? (next, _schedule.ClassOf(next)) : null;
         }
     }
-
-    private bool IsCurrent(RepairTarget target) => _parts.Cluster.Maps.For(target.Table.Keyspace)?.Groups.Any(group => group.Name == target.Group.Name) ?? false;
-
-    private async Task RunAsync(RepairRun run)
-    {
-        try
-        {
-            await Task.Yield();
-            var targets = Targets();
-            ForgetAllBut(targets);
-            targets = targets.FindAll(target => !target.IsAlone && !target.IsRelay && run.Covers(target.Table));
-            var groups = (_parts.Groups?.Driven() ?? []).ConvertAll(one => one with { Tables = one.Tables.FindAll(run.Covers) });
-            if (run.IsHandover)
-            {
-                (targets, groups) = (RepairTarget.AllOf(_parts.Cluster.Self, _parts.Cluster.Metadata.Current, _parts.Cluster.Maps), []);
-            }
-
-            run.PartsTotal = targets.Count + groups.Sum(static one => one.Tables.Count * (one.Group.Nodes.Length - 1));
-            var lanes = targets.Index().GroupBy(one => run.IsHandover ? one.Index % HandoverLanes : 0, static one => one.Item);
-            await Tasks.AllAsync([.. lanes.Select(lane => CompareInTurnAsync(run, lane))]);
-            foreach (var (group, tables) in groups.Where(static one => one.Tables.Count > 0))
-            {
-                await _parts.Groups!.RepairAsync(run, group, tables, Stopping);
-            }
-        }
-        catch (OperationCanceledException)
-        {
-            // The node is stopping.
-        }
-        catch (Exception exception)
-        {
-            _parts.Logger.Stopped(exception);
-            _parts.Broken(exception);
-        }
-        finally
-        {
-            run.IsDone = true;
-        }
-    }
-
-    private async Task CompareInTurnAsync(RepairRun run, IEnumerable<RepairTarget> targets)
-    {
-        foreach (var target in targets)
-        {
-            await CompareAsync(run, target);
-        }
-    }
-
-    private async Task CompareAsync(RepairRun run, RepairTarget target)
-    {
-        var part = new RepairPart(target.Table.Keyspace, target.Table.Name, target.Peer, new ExchangeFigures())
-        {
-            TableRanges = target.TableRanges,
-        };
-        var started = _parts.Cluster.Time.GetTimestamp();
-        run.Add(part);
-        using (_lock.Enter())
-        {
-            _inRuns.Add(target.Key);
-        }
-
-        for (var attempt = 1; ; attempt++)
-        {
-            await CompareAsync(target, part, run, rowsPerSecond: null, awaitsHints: false);
-            if (part.Failure is not null && !IsStored(target.Table.StorageId))
-            {
-                // The table was discarded since the run began, so there is nothing left to repair.
-                part.Failure = null;
-            }
-
-            if (part.Failure is null || attempt == AttemptsMax || !_parts.Cluster.Liveness.IsAlive(target.Peer)
-                || (run.IsHandover && !IsCurrent(target)))
-            {
-                break;
-            }
-
-            await Task.Delay(Tick, _parts.Cluster.Time, Stopping);
-        }
-
-        using (_lock.Enter())
-        {
-            _inRuns.Remove(target.Key);
-        }
-
-        part.Elapsed = _parts.Cluster.Time.GetElapsedTime(started);
-        part.IsDone = true;
-    }
-
-    /// <param name="run">Null for a background comparison.</param>
-    private async Task CompareAsync(RepairTarget target, RepairPart part, RepairRun? run, Func<double>? rowsPerSecond, bool awaitsHints)
-    {
-        var dryRun = run is { DryRun: true };
-        var began = _parts.Cluster.Time.GetUtcNow();
-        var figures = part.Figures;
-        var before = new ExchangeFigures();
-        before.Add(figures);
-        try
-        {
-            var replicas = new ReplicaRequests(
-                _parts.Cluster.Messenger, _parts.Cluster.Self, _parts.Options.RequestTimeout, figures, Stopping)
-            {
-                Began = _parts.Cluster.Metadata.Current.Epoch,
-            };
-            var begun = StartOfExchange();
-            var rules = _parts.Backlog.RulesOf(target.Table, begun);
-            var clock = ExchangeClock.Of(_parts.Cluster.Time, Stopping);
-            var session = new ExchangeSession(
-                target.Table.StorageId, rules, target.Group, _parts.Cluster.Self, target.Peer, replicas, clock)
-            {
-                Overlap = _parts.Cluster.Distances.Overlap(_parts.Cluster.Self, target.Peer),
-                Permits = _pages,
-                AwaitsHints = awaitsHints,
-                IsHandover = run is { IsHandover: true },
-            };
-            var ring = _parts.Cluster.Metadata.Current.Ring;
-            var pace = new Pace(_parts.Cluster.Time, figures, rowsPerSecond, () => ReferenceEquals(ring, _parts.Cluster.Metadata.Current.Ring) || IsCurrent(target), Stopping);
-            var salt = (ulong)_parts.Random.NextInt64();
-            if (dryRun)
-            {
-                await session.RunDryAsync(begun, figures, salt, pace);
-            }
-            else
-            {
-                part.End = await session.RunAsync(begun, figures, salt, pace);
-            }
-
-            part.Failure = null;
-            if (part.End.IsPostponed)
-            {
-                return;
-            }
-
-            if (!dryRun || figures.RowsDifferent == before.RowsDifferent)
-            {
-                _parts.Counters.BecameEqual(target.Key, new LastEqual(target.Table.Keyspace, target.Table.Name, target.Peer, began));
-            }
-        }
-        catch (ExchangeFailedException exception)
-        {
-            (part.Failure, part.IsPeerAhead) = (exception.Message, exception.IsPeerAhead);
-            _parts.Logger.ExchangeFailed(target.Table.Keyspace, target.Table.Name, target.Peer, exception.Message);
-        }
-        catch (MalformedDataException exception)
-        {
-            part.Failure = $"An answer that cannot be: {exception.Message}";
-            _parts.Logger.Nonsense(target.Table.Keyspace, target.Table.Name, target.Peer, exception.Message);
-        }
-        catch (Exception exception) when (exception is not (OperationCanceledException or BrokenInvariantException))
-        {
-            // A failure such as an oversized message or low memory affects only this exchange, and is no reason to stop the node.
-            part.Failure = exception.Message;
-            _parts.Logger.ExchangeBroken(target.Table.Keyspace, target.Table.Name, target.Peer, exception);
-        }
-
-        var done = ExchangeFigures.Difference(figures, before);
-        _parts.Counters.Ended(done, part.Failure is null);
-        _parts.Counters.Compared(target.Key, part.Failure);
-        if (done.LeavesWrong > 0)
-        {
-            _parts.Logger.LeavesWrong(done.LeavesWrong, target.Table.Keyspace, target.Table.Name, string.Join(" and ", figures.Suspects));
-        }
-
-        if (done.RowsSent > 0)
-        {
-            _parts.Logger.Repaired(target.Table.Keyspace, target.Table.Name, target.Peer, done.RowsDifferent, done.RowsSent);
-        }
-    }
-
-    /// <summary>
-    /// The time that identifies an exchange and sets its floor and cut. Without a confirmed time it is the uptime, a moment in 1970: the
-    /// exchange then repairs rows, but raises neither.
-    /// </summary>
-    private CreationTime StartOfExchange() =>
-        new(Math.Max(_parts.Cluster.Time.GetConfirmedNow().ToUnixTimeMilliseconds(), (long)Now.TotalMilliseconds));
-
-    private void ForgetAllBut(List<RepairTarget> targets) =>
-        _parts.Counters.Keep(targets.Select(static target => target.Key).ToHashSet(StringComparer.Ordinal), _parts.Cluster.Time.GetUtcNow());
 
     private void LivenessChanged(NodeId node, bool isAlive)
     {

@@ -97,7 +97,7 @@ public enum GetResult : byte
 /// <summary>Work for the I/O pool. Implementations are pooled objects, so that a cold read costs no closure. Must not throw.</summary>
 public interface IStorageWork
 {
-    /// <summary>Whether it usually takes microseconds unless it waits for the disk. Such work shares a thread with more of its kind.</summary>
+    /// <summary>Whether it usually takes microseconds unless it waits for the disk. Such works share a thread.</summary>
     bool IsShort => false;
 
     void Run();

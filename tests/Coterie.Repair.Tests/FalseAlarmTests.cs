@@ -144,7 +144,8 @@ public sealed class FalseAlarmTests : IAsyncDisposable
 
         var part = Assert.Single(look.Parts, static part => !part.IsEqual);
         Assert.False(part.Left.IsKnown || part.Right.IsKnown);
-        Assert.All((await inspection.LookAsync(part.Range, TestContext.Current.CancellationToken)).Parts, static one => Assert.True(one.IsEqual));
+        var below = await inspection.LookAsync(part.Range, TestContext.Current.CancellationToken);
+        Assert.All(below.Parts, static one => Assert.True(one.IsEqual));
     }
 
     /// <summary>Fills all replicas, and overwrites rows in nearly all of their leaves.</summary>

@@ -38,8 +38,8 @@ internal readonly record struct BusyRange(long Count, int Rechecks, TimeSpan At)
     public TimeSpan RecheckAt => At + (FirstPause * (1 << (2 * Rechecks)));
 
     /// <summary>
-    /// Whether the answer's hashes came mostly from stored leaves, so that asking again is cheap. Leaves that are written very often, and
-    /// members that run 0.10.0, need row reads for each answer.
+    /// Whether the answer's hashes came mostly from stored leaves, so that asking again is cheap. Below format level 13, a leaf that is
+    /// written to is read for each answer.
     /// </summary>
     public static bool IsCheap(RangeHashes answer) => answer.RowsRead <= answer.Hashes.Sum(static hash => (double)hash.Count) / Share;
 

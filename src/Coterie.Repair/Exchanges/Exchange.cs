@@ -191,8 +191,8 @@ internal sealed class Exchange
     /// <summary>Has the next ranges that may be false alarms read anew, and compares them again. The others keep their places.</summary>
     private Task ResetAsync()
     {
-        var items = new List<Item>();
-        for (var entries = 0L; items.Count < RangesPerRequest && entries < ResetEntriesMax && _left.TryPeek(out var next) && next.Differs is not null;)
+        var (items, entries) = (new List<Item>(), 0L);
+        while (items.Count < RangesPerRequest && entries < ResetEntriesMax && _left.TryPeek(out var next) && next.Differs is not null)
         {
             _left.Pop();
             entries += next.IsToReset ? next.Entries : 0;
@@ -227,7 +227,9 @@ internal sealed class Exchange
         var asked = ToHash(items);
         var ranges = asked.ConvertAll(i => items[i].Range);
         var request = new TreeHashRequest(_head, ranges);
-        var (local, peer) = await (resets ? _reset.RunAsync(request) : _replicas.HashesAsync(_topic.Driver, _topic.Peer, Verb.TreeHash, request));
+        var (local, peer) = resets
+            ? await _reset.RunAsync(request)
+            : await _replicas.HashesAsync(_topic.Driver, _topic.Peer, Verb.TreeHash, request);
         _figures.Count(rangesCompared: ranges.Count, rowsRead: local.RowsRead + peer.RowsRead);
         var isCheap = BusyRange.IsCheap(local) && BusyRange.IsCheap(peer);
 
@@ -455,7 +457,8 @@ internal sealed class Exchange
         /// <summary>The larger of the two replicas' counts.</summary>
         public long Entries => Differs is var (mine, theirs) ? Math.Max(mine.Count, theirs.Count) : 0;
 
-        public bool MayBeFalseAlarm => !IsReset && Differs is ({ IsKnown: true, IsEmpty: false } mine, { IsKnown: true, IsEmpty: false } theirs)
+        public bool MayBeFalseAlarm => !IsReset
+            && Differs is ({ IsKnown: true, IsEmpty: false } mine, { IsKnown: true, IsEmpty: false } theirs)
             && (mine.IsSummed || theirs.IsSummed);
 
         public bool IsToReset => MayBeFalseAlarm && Busy is null && (IsUnsplit || Entries <= UnsplitEntriesMax);

@@ -40,8 +40,10 @@ internal static class TreeCuts
                 return RangeHash.Unknown;
             }
 
-            sum = new RangeHash(
-                true, unchecked(sum.Hash + hash.Hash), sum.Count + hash.Count, sum.HasRecent || hash.HasRecent, sum.IsSummed || hash.IsSummed);
+            sum = new RangeHash(true, unchecked(sum.Hash + hash.Hash), sum.Count + hash.Count, sum.HasRecent || hash.HasRecent)
+            {
+                IsSummed = sum.IsSummed || hash.IsSummed,
+            };
         }
 
         return sum;

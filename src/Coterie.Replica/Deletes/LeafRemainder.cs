@@ -29,7 +29,7 @@ internal sealed class LeafRemainder
     public static LeafRemainder OfWhole(CreationTime now) => new(now);
 
     /// <summary>Returns the sum after the sweep. Null if the leaf must be read again, as it must to be removed if it is empty.</summary>
-    /// <param name="current">The leaf's record on the writer loop. A view from before the read may lack a batch that was being written.</param>
+    /// <param name="current">The leaf's record on the writer loop. An earlier view may lack a batch that was being written.</param>
     public LeafSum? SumAfter(in LeafRecord current)
     {
         var sum = _now is null ? current.Sum.Plus(_sum) : _sum;
@@ -40,7 +40,13 @@ internal sealed class LeafRemainder
 
     /// <summary>Notes an entry that the sweep leaves as it is.</summary>
     /// <exception cref="Model.MalformedDataException">The row cannot be decoded.</exception>
-    public void Keep(ReadOnlySpan<byte> key, ReadOnlySpan<byte> row) => _sum = _now is { } now ? _sum.Plus(LeafSum.Of(key, row, now)) : _sum;
+    public void Keep(ReadOnlySpan<byte> key, ReadOnlySpan<byte> row)
+    {
+        if (_now is { } now)
+        {
+            _sum = _sum.Plus(LeafSum.Of(key, row, now));
+        }
+    }
 
     /// <param name="left">The row after the sweep; empty if it is removed.</param>
     /// <exception cref="Model.MalformedDataException">A row cannot be decoded.</exception>

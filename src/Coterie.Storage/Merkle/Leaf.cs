@@ -4,8 +4,8 @@ using Coterie.Model.Rows;
 namespace Coterie.Storage.Merkle;
 
 /// <summary>
-/// A Merkle tree leaf: the entries of one table from its start key to the next leaf's. It changes only under the leaves' lock. Other threads
-/// hold that too, or compare <see cref="LastBatch"/> before and after reading.
+/// A Merkle tree leaf: the entries of one table from its start key to the next leaf's. It changes only under the leaves' lock. Other
+/// threads hold that too, or compare <see cref="LastBatch"/> before and after reading.
 /// </summary>
 public sealed class Leaf(byte[] start, LeafRecord record)
 {
@@ -49,7 +49,7 @@ public sealed class Leaf(byte[] start, LeafRecord record)
     /// <summary>Like <see cref="LeafSum.OldestPurgeable"/>, but only for data written since the current scan of the leaf began.</summary>
     internal long OldestNoted { get; set; } = long.MaxValue;
 
-    /// <summary>The token in <see cref="Start"/>. Lookups compare it before the full key, because most leaves have different tokens.</summary>
+    /// <summary>The token in <see cref="Start"/>. Lookups compare it before the full key, since most leaves differ in it.</summary>
     internal ulong Prefix { get; } = PrefixOf(start);
 
     internal static ulong PrefixOf(ReadOnlySpan<byte> key) =>

@@ -1,8 +1,8 @@
 namespace Coterie.Storage.Merkle;
 
 /// <summary>
-/// A snapshot of the store from which some Merkle leaves are read anew, and the writes to those leaves since. It passes through the writer's
-/// queue and is opened between two batches, so each write is either in the snapshot or among the later ones. Only one may be open.
+/// A snapshot of the store from which some Merkle leaves are read anew, and the writes to those leaves since. It passes through the
+/// writer's queue and is opened between two batches, so each write is either in it or among the later ones. Only one may be open.
 /// </summary>
 public sealed class LeafSnapshot(MerkleLeaves leaves, IStorageEngine engine, IReadOnlyList<Leaf> chosen)
     : LeafRecordsWrite(leaves, records: 0), IDisposable

@@ -274,7 +274,7 @@ public sealed class MerkleLeaves
         }
     }
 
-    /// <summary>Decides a filled batch's deferred writes, and adds the records of the leaves that it changes. Runs on the writer loop.</summary>
+    /// <summary>Decides a filled batch's deferred writes, and adds its leaves' records. Runs on the writer loop.</summary>
     internal void AppendMarks(StorageBatch batch)
     {
         using (_lock.Enter())
@@ -431,7 +431,7 @@ public sealed class MerkleLeaves
         }
     }
 
-    /// <summary>Adds a merge operand to its leaf's hash, and to the one that the leaf is getting. Returns false if neither is kept.</summary>
+    /// <summary>Adds a merge operand to its leaf's hash, and to one that is being read. Returns false if there is neither.</summary>
     private bool TrySum(Leaf leaf, ReadOnlySpan<byte> recordKey, ReadOnlySpan<byte> row)
     {
         var record = _changes.RecordOf(leaf);

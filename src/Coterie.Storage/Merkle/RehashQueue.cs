@@ -6,7 +6,7 @@ public enum LeafUpkeep
     /// <summary>Its hashes are not compared. Leaves are read only to split those that are far too large.</summary>
     None,
 
-    /// <summary>A write makes its leaf dirty, and the leaf is read once the writes have paused. For a cluster below format level 13.</summary>
+    /// <summary>A write makes its leaf dirty, and the leaf is read once the writes have paused. For format level 12.</summary>
     Reading,
 
     /// <summary>A write is added to its leaf's hash. A dirty leaf is read at once, since later writes do not undo that.</summary>

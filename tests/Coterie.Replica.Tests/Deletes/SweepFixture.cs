@@ -93,7 +93,8 @@ public abstract class SweepFixture : IAsyncLifetime, IStorageWriter
         var table = KeyRange.Of(Table);
         await using var hasher = new LeafHasher(
             _replica.Engine, _writer, _leaves, _replica.Time, new MerkleCounters(), NullLogger<LeafHasher>.Instance);
-        Assert.NotEqual(0, (await hasher.RehashAsync(() => [.. _leaves.Survey.Overlapping(table.Lower, table.Upper)], long.MaxValue)).Hashed);
+        var rehashed = await hasher.RehashAsync(() => [.. _leaves.Survey.Overlapping(table.Lower, table.Upper)], long.MaxValue);
+        Assert.NotEqual(0, rehashed.Hashed);
     }
 
     private protected LeafReading Read(in LeafView view) =>

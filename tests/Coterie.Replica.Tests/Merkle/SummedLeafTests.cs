@@ -54,7 +54,8 @@ public sealed class SummedLeafTests
         await using var replica = await HashedAsync();
         await OverwriteAsync(replica, [7], timestamp: 2);
         replica.Hashes(Verb.TreeRehash);
-        await WriteAsync(replica, isHashSupplied ? new Sweep(replica, 7) : new Change(static batch => batch.Delete(StorageArea.Data, Key(7))));
+        var removal = new Change(static batch => batch.Delete(StorageArea.Data, Key(7)));
+        await WriteAsync(replica, isHashSupplied ? new Sweep(replica, 7) : removal);
         AssertHashIsTrue(replica);
 
         await OverwriteAsync(replica, [7], timestamp: 2);
@@ -189,7 +190,8 @@ public sealed class SummedLeafTests
             replica.Disk.NoSpace = change == "a refused write";
             await (change switch
             {
-                "a copied row" => WriteAsync(replica, new Change(static batch => batch.MergeSettled(StorageArea.Data, Key(7), TestData.Value(2, "")))),
+                "a copied row" => WriteAsync(
+                    replica, new Change(static batch => batch.MergeSettled(StorageArea.Data, Key(7), TestData.Value(2, "")))),
                 "a sweep" => WriteAsync(replica, new Sweep(replica, 7)),
                 _ => OverwriteAsync(replica, change == "too many writes" ? neighbours : [7], timestamp: 2),
             });
@@ -296,7 +298,8 @@ public sealed class SummedLeafTests
         replica.Settle();
         var (summed, mark) = (replica.Hash().Hash, replica.Leaves.Marks().Tables[Table.Value]);
 
-        await replica.KeepUntilAsync(() => replica.Counters.CleanLeavesRead.Value >= Described(replica).Leaves && LeafOf(replica, 7).AwaitsCheck);
+        await replica.KeepUntilAsync(
+            () => replica.Counters.CleanLeavesRead.Value >= Described(replica).Leaves && LeafOf(replica, 7).AwaitsCheck);
 
         Assert.Equal((summed, true), (replica.Hash().Hash, replica.Hash().AwaitsCheck));
         Assert.Equal(LeafOf(replica, 7).Start, Assert.Single(Views(replica), static view => view.AwaitsCheck).Start);

@@ -37,7 +37,8 @@ public sealed class RepairTests
     {
         var run = new SummedLeavesRun(SumEvent.FalseAlarm);
         var distance = TimeSpan.FromMilliseconds(datacenters > 1 ? 35 : 0);
-        (run with { Cluster = run.Cluster with { Nodes = nodes, Datacenters = datacenters, Distance = distance } }).MustSucceed(4, requestsMin: 0);
+        (run with { Cluster = run.Cluster with { Nodes = nodes, Datacenters = datacenters, Distance = distance } })
+            .MustSucceed(4, requestsMin: 0);
     }
 
     [Fact]

@@ -43,7 +43,7 @@ public sealed class LeafChecker
         }
     }
 
-    /// <summary>Checks the records from the start up to the end. A batch that is being written may have made them differ from memory.</summary>
+    /// <summary>Checks the records from the start up to the end. During a commit, they may differ from memory.</summary>
     private string? WrongIn(SimulatedNode node, byte[] start, byte[] end, byte[] tableEnd)
     {
         var store = node.Engine!;

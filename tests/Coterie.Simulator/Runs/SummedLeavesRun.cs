@@ -72,18 +72,23 @@ public sealed record SummedLeavesRun : ClusterRun
         Overwrite(TimeSpan.FromSeconds(20));
         cluster.Simulation.RunFor(TimeSpan.FromSeconds(2));
         report.Succeeded++;
-        report.Wrong = cluster.Divergence(cluster.Nodes.Count) is { } difference ? $"the rows of the replicas differ: {difference}" : Judge(read);
+        report.Wrong = cluster.Divergence(cluster.Nodes.Count) is { } difference ? $"not equal: {difference}" : Judge(read);
 
-        void Ask(string statement, ushort level = RegisterWorkloadOptions.All) => MissedWritesRun.Must(cluster, client, other, statement, level);
+        void Ask(string statement, ushort level = RegisterWorkloadOptions.All) =>
+            MissedWritesRun.Must(cluster, client, other, statement, level);
 
-        void Write(int[] keys) =>
-            Ask($"BEGIN UNLOGGED BATCH {string.Concat(keys.Select(key => $"INSERT INTO s.t (k, v) VALUES ({key}, {++version}); "))}APPLY BATCH");
+        void Write(int[] keys)
+        {
+            var inserts = keys.Select(key => $"INSERT INTO s.t (k, v) VALUES ({key}, {++version})");
+            Ask($"BEGIN UNLOGGED BATCH {string.Join("; ", inserts)} APPLY BATCH");
+        }
 
         void Overwrite(TimeSpan time)
         {
-            for (var end = cluster.Simulation.Now + time; cluster.Simulation.Now < end; cluster.Simulation.RunFor(TimeSpan.FromSeconds(0.5)))
+            for (var end = cluster.Simulation.Now + time; cluster.Simulation.Now < end;)
             {
                 Write([1 + (version * 31 % (Rows / 2))]);
+                cluster.Simulation.RunFor(TimeSpan.FromSeconds(0.5));
             }
         }
 
@@ -108,7 +113,8 @@ public sealed record SummedLeavesRun : ClusterRun
 
         string? Judge(long readBefore)
         {
-            var (sent, wrong) = (Sum(static node => node.Counters.Repair.Total().RowsSent), Sum(static node => node.Counters.Repair.Total().LeavesWrong));
+            var sent = Sum(static node => node.Counters.Repair.Total().RowsSent);
+            var wrong = Sum(static node => node.Counters.Repair.Total().LeavesWrong);
             var readLater = Sum(static node => node.Counters.Trees.RowsRead.Value) - readBefore;
             return _event == SumEvent.Rot ? (wrong == 0 ? "the lost row was not reported" : null)
                 : sent > 0 ? $"{sent} rows were sent between replicas that were equal"

@@ -23,7 +23,7 @@ internal static class RepairMeter
     {
         var counters = node.Counters.Trees;
         Gauge(meter, "tree_leaves", "Leaves of the trees that replicas compare", () => Sum(node.Leaves, static table => table.Leaves));
-        Gauge(meter, "tree_leaves_dirty", "Leaves that have no hash until they are read", () => Sum(node.Leaves, static table => table.Dirty));
+        Gauge(meter, "tree_leaves_dirty", "Leaves that have no hash yet", () => Sum(node.Leaves, static table => table.Dirty));
         Counter(meter, "tree_clean_leaves_read", "Leaves read again, to verify their hash", () => counters.CleanLeavesRead.Value);
         Counter(meter, "tree_leaves_wrong", "Leaves whose rows did not match their hash, here or on a replica that this node compared",
             () => counters.LeavesWrong.Value + node.Counters.Repair.Total().LeavesWrong);
