@@ -15,10 +15,10 @@ internal static partial class PageCache
         {
             try
             {
-                using var handle = File.OpenHandle(file, access: FileAccess.ReadWrite, share: FileShare.ReadWrite);
+                using var handle = File.OpenHandle(file);
 
                 // Pages that are not written yet would stay.
-                RandomAccess.FlushToDisk(handle);
+                _ = Sync((int)handle.DangerousGetHandle());
                 _ = Advise((int)handle.DangerousGetHandle(), 0, 0, DontNeed);
             }
             catch (FileNotFoundException)
@@ -27,6 +27,10 @@ internal static partial class PageCache
             }
         }
     }
+
+    [LibraryImport("libc", EntryPoint = "fdatasync")]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    private static partial int Sync(int file);
 
     [LibraryImport("libc", EntryPoint = "posix_fadvise")]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]

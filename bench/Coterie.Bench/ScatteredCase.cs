@@ -2,17 +2,24 @@ namespace Coterie.Bench;
 
 /// <summary>
 /// Compares the CPU time of requests to a large table with that of the <see cref="Baseline"/>. The caches hold a fifth of the rows. Each
-/// turn has its own random keys, and the turns together are long enough for compactions and comparisons of replicas to take their share.
+/// turn has its own random keys.
 /// </summary>
 internal static class ScatteredCase
 {
+    /// <summary>At full load, 0.13.0 falls behind with its Merkle trees, and so does not pay for its writes within a turn.</summary>
     private const int Rate = 5_000;
-    private const int SecondsOfTurn = 20;
+
+    /// <summary>The turns together are long enough for a compaction of the whole table, and for several comparisons of replicas.</summary>
+    private const int SecondsOfWriteTurn = 40;
+    private const int SecondsOfReadTurn = 4;
     private const int Turns = 4;
 
     // Against 0.13.0, which read every written row twice, and woke a thread for each read.
     private const double WriteBound = 0.55;
     private const double ReadBound = 0.8;
+
+    /// <summary>At the fixed rate, few reads arrive together, so they cannot share a thread.</summary>
+    private const double SingleReadBound = 1.06;
 
     /// <summary>Rows and disk blocks for each write. Only comparisons read any, at the ends of token ranges.</summary>
     private const double ReadForWriteBound = 0.1;
@@ -22,16 +29,23 @@ internal static class ScatteredCase
     {
         await using var comparison = new FixedRateComparison();
         await comparison.StartAsync(rows, "--Storage:BlockCache=64MiB", "--Storage:RowCache=16MiB");
-        await comparison.SettleAsync();
         foreach (var kind in kinds.Length > 0 ? kinds : ["write", "read"])
         {
-            var ratios = await comparison.CompareAsync(kind, Rate, SecondsOfTurn, Turns);
-            var bound = kind == "write" ? WriteBound : ReadBound;
-            Verdict.AtMost($"CPU time of a {kind} to {rows:N0} rows, against the baseline", ratios.Cpu, bound);
+            await comparison.SettleAsync();
+            var what = $"CPU time of a {kind} to {rows:N0} rows, against the baseline";
             if (kind == "write")
             {
-                Verdict.AtMost("rows that a node reads for each write", ratios.RowsRead, ReadForWriteBound);
-                Verdict.AtMost("disk blocks that it reads, apart from compactions", ratios.BlocksRead, ReadForWriteBound);
+                var writes = await comparison.CompareAsync(kind, Rate, SecondsOfWriteTurn, Turns);
+                Verdict.AtMost(what, writes.Cpu, WriteBound);
+                Verdict.AtMost("rows that a node reads for each write", writes.RowsRead, ReadForWriteBound);
+                Verdict.AtMost("disk blocks that it reads, apart from compactions", writes.BlocksRead, ReadForWriteBound);
+            }
+            else
+            {
+                var single = await comparison.CompareAsync(kind, Rate, SecondsOfReadTurn, Turns);
+                Verdict.AtMost($"{what}, at {Rate:N0} a second", single.Cpu, SingleReadBound, aim: ReadBound);
+                var batched = await comparison.CompareAsync(kind, rate: null, SecondsOfReadTurn, Turns);
+                Verdict.AtMost($"{what}, at full load", batched.Cpu, ReadBound);
             }
         }
     }

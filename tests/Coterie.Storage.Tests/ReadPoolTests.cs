@@ -1,5 +1,6 @@
 using Coterie.Model.Threading;
 using Coterie.Storage.Rocks;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Coterie.Storage.Tests;
 
@@ -10,7 +11,10 @@ public sealed class ReadPoolTests : IAsyncDisposable
 
     private static readonly TimeSpan MaxWait = TimeSpan.FromMinutes(1);
 
-    private readonly ReadPool _pool = new(Threads, queuedMax: 1_000);
+    private readonly FakeTimeProvider _time = new();
+    private readonly ReadPool _pool;
+
+    public ReadPoolTests() => _pool = new ReadPool(Threads, queuedMax: 1_000, _time);
 
     public ValueTask DisposeAsync() => _pool.DisposeAsync();
 
@@ -29,7 +33,7 @@ public sealed class ReadPoolTests : IAsyncDisposable
         using var together = new Barrier(Threads);
         var reads = Enumerable.Range(0, Threads).Select(_ => new Work(() => Assert.True(together.SignalAndWait(MaxWait))));
 
-        await Task.WhenAll(await InOneTurnAsync([new Work(static () => Thread.SpinWait(1_000_000)), .. reads]));
+        await Task.WhenAll(await InOneTurnAsync([new Work(() => _time.Advance(TimeSpan.FromMilliseconds(1))), .. reads]));
     }
 
     [Fact]

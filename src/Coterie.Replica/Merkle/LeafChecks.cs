@@ -1,6 +1,5 @@
 using Coterie.Model.Keys;
 using Coterie.Replica.Trees;
-using Coterie.Storage;
 using Coterie.Storage.Merkle;
 
 namespace Coterie.Replica.Merkle;
@@ -10,8 +9,7 @@ namespace Coterie.Replica.Merkle;
 /// rereads a leaf, so a wrong hash, or damage that block checksums miss, would otherwise stay forever. The summed leaves of small tables
 /// are also counted soon after their writes, because an estimate from so few leaves would be poor.
 /// </summary>
-internal sealed class LeafChecks(
-    IStorageEngine engine, MerkleLeaves leaves, LeafHasher hasher, TreeOptions options, TimeProvider time, MerkleCounters counters)
+internal sealed class LeafChecks(MerkleLeaves leaves, LeafHasher hasher, TreeOptions options, TimeProvider time, MerkleCounters counters)
 {
     private const int SmallTableLeavesMax = 64;
 
@@ -35,7 +33,7 @@ internal sealed class LeafChecks(
         foreach (var view in Uncounted().TakeWhile(_ => _credit > 0))
         {
             _credit -= view.EstimatedEntries;
-            if (await hasher.TryReadAsync(engine, view, long.MaxValue) is { } reading)
+            if (await hasher.TryReadAsync(snapshot: null, view, long.MaxValue) is { } reading)
             {
                 leaves.Recount(view, reading.Total, awaitsCheck: false);
             }
@@ -54,7 +52,7 @@ internal sealed class LeafChecks(
     private async Task VerifyAsync(LeafView view)
     {
         if (leaves.UpkeepOf(MerkleLeaves.TableOf(view.Start)) == LeafUpkeep.None
-            || await hasher.TryReadAsync(engine, view, long.MaxValue) is not { Total: var found })
+            || await hasher.TryReadAsync(snapshot: null, view, long.MaxValue) is not { Total: var found })
         {
             return;
         }

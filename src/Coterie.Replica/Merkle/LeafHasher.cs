@@ -63,12 +63,19 @@ public sealed class LeafHasher(
     }
 
     /// <summary>Reads a leaf on the I/O pool. Returns null if the pool is full or the leaf cannot be read.</summary>
-    internal async Task<LeafReading?> TryReadAsync(IStorageReader store, LeafView view, long costMax)
+    /// <param name="snapshot">Null to read the current rows.</param>
+    internal async Task<LeafReading?> TryReadAsync(IEngineSnapshot? snapshot, LeafView view, long costMax)
     {
         try
         {
             var (now, bits) = (Now, leaves.Bits);
-            var read = StorageWork<LeafReading>.TryRun(engine, () => LeafReading.Of(store, view.Start, view.End, now, costMax, bits));
+            var read = StorageWork<LeafReading>.TryRun(engine, () =>
+            {
+                using var rows = snapshot is null
+                    ? StoredRows.ScanOnce(engine, view.Start, view.End)
+                    : StoredRows.ScanOnce(snapshot, view.Start, view.End);
+                return LeafReading.Of(rows, view.Start, now, costMax, bits);
+            });
             return read is null ? null : await read;
         }
         catch (Exception exception)
@@ -89,7 +96,7 @@ public sealed class LeafHasher(
         var (rehashed, rewrites, began) = (new Rehashed(), new List<LeafRewrite>(), time.GetTimestamp());
         foreach (var view in snapshot.Views.TakeWhile(_ => rehashed.Cost < budget && time.GetElapsedTime(began) < TurnMax))
         {
-            if (await TryReadAsync(snapshot.Store!, view, budget - rehashed.Cost) is { } reading)
+            if (await TryReadAsync(snapshot.Store, view, budget - rehashed.Cost) is { } reading)
             {
                 rehashed.RowsRead += reading.RowsRead;
                 rehashed.Cost += reading.Cost;

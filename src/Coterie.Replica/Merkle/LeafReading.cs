@@ -48,15 +48,7 @@ internal sealed class LeafReading
     /// <param name="costMax">Reading stops at the first leaf boundary after this <see cref="Cost"/>.</param>
     /// <param name="bits">See <see cref="MerkleLeaves.Bits"/>.</param>
     /// <exception cref="StorageCorruptException">The data on disk is corrupt.</exception>
-    public static LeafReading Of(
-        IStorageReader store, byte[] start, byte[] end, CreationTime now, long costMax, int bits = EntryHash.LeafBitsMin)
-    {
-        using var rows = StoredRows.Scan(store, start, end);
-        return Of(rows, start, now, costMax, bits);
-    }
-
-    /// <summary>Reads a leaf from a cursor over its rows.</summary>
-    internal static LeafReading Of(RowCursor rows, byte[] start, CreationTime now, long costMax, int bits = EntryHash.LeafBitsMin)
+    public static LeafReading Of(RowCursor rows, byte[] start, CreationTime now, long costMax, int bits = EntryHash.LeafBitsMin)
     {
         var reading = new LeafReading();
         var sum = LeafSum.Empty;

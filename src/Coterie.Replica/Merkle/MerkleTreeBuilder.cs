@@ -28,7 +28,7 @@ public sealed class MerkleTreeBuilder(
     private const int EntriesPerStep = 1_024;
 
     private readonly LeafJoiner _joiner = new(engine, writer, leaves);
-    private readonly LeafChecks _checks = new(engine, leaves, hasher, options, time, counters);
+    private readonly LeafChecks _checks = new(leaves, hasher, options, time, counters);
 
     protected override async Task RunAsync()
     {

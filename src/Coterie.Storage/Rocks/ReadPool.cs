@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Coterie.Model.Threading;
 
 namespace Coterie.Storage.Rocks;
@@ -23,14 +22,16 @@ internal sealed class ReadPool : IThreadPoolWorkItem, IAsyncDisposable
     private readonly object _lock = new();
     private readonly Queue<IStorageWork> _queue;
     private readonly int _queuedMax;
+    private readonly TimeProvider? _time;
     private readonly List<EventLoop> _loops = [];
     private int _fastReads;
     private bool _isWakeQueued;
     private bool _stopping;
 
-    public ReadPool(int threads, int queuedMax)
+    /// <param name="time">Times the short reads; null to give each its own thread.</param>
+    public ReadPool(int threads, int queuedMax, TimeProvider? time = null)
     {
-        _queuedMax = queuedMax;
+        (_queuedMax, _time) = (queuedMax, time);
         _queue = new Queue<IStorageWork>(queuedMax);
         for (var i = 0; i < threads; i++)
         {
@@ -113,12 +114,12 @@ internal sealed class ReadPool : IThreadPoolWorkItem, IAsyncDisposable
 
     private void Run(IStorageWork work)
     {
-        var (isShort, began) = (work.IsShort, Stopwatch.GetTimestamp());
+        var began = work.IsShort ? _time?.GetTimestamp() : null;
         work.Run();
-        if (isShort)
+        if (began is not null)
         {
             // Threads race for the count, which only tunes the pool.
-            _fastReads = Stopwatch.GetElapsedTime(began) > SlowRead ? 0 : Math.Min(_fastReads + 1, FastReadsMin);
+            _fastReads = _time!.GetElapsedTime(began.Value) > SlowRead ? 0 : Math.Min(_fastReads + 1, FastReadsMin);
         }
     }
 

@@ -43,7 +43,7 @@ public sealed partial class RocksEngine : IStorageEngine
         families.AsSpan(0, areas).CopyTo(_families);
         _logger = logger;
         _reader = new RocksReader(db, _families, _gate, ReadFailure, snapshot: 0);
-        _reads = new ReadPool(options.ReadThreads, options.QueuedReadsMax);
+        _reads = new ReadPool(options.ReadThreads, options.QueuedReadsMax, options.Time);
         _probedFile = Path.Combine(options.Path, "CURRENT");
         _space = new SpaceGuard(options.Path, options.FreeBytesMin, () => Opened.Sum(Unflushed), options.StoresOnDisk)
         {

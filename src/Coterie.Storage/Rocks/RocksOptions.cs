@@ -45,7 +45,7 @@ public sealed record RocksOptions
     /// <summary>How many stores share the disk. Each of them needs a reserve of its own.</summary>
     public int StoresOnDisk { get; init; } = 1;
 
-    /// <summary>The clock that spaces out the checks of free space; null to check before each commit.</summary>
+    /// <summary>The clock that spaces out the checks of free space, and times reads; null to check before each commit.</summary>
     public TimeProvider? Time { get; init; }
 
     /// <summary>The number of cores that the store may use.</summary>

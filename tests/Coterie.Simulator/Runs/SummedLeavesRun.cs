@@ -98,7 +98,7 @@ public sealed record SummedLeavesRun : ClusterRun
             odd.Crash(silent: false);
             if (_event == SumEvent.Rot)
             {
-                LoseRow(odd.Disk, rows);
+                LoseRow(new MemoryEngine(odd.Disk, client.Time, static () => TimeSpan.Zero, RowMerge.Merge), rows);
             }
             else
             {
@@ -124,9 +124,8 @@ public sealed record SummedLeavesRun : ClusterRun
     }
 
     /// <summary>Removes the row that the run wrote last before the event, and does not write again.</summary>
-    private static void LoseRow(MemoryDisk disk, KeyRange rows)
+    private static void LoseRow(MemoryEngine engine, KeyRange rows)
     {
-        var engine = new MemoryEngine(disk, TimeProvider.System, static () => TimeSpan.Zero, RowMerge.Merge);
         var token = Partitioner.TokenOf(new byte[sizeof(int)]);
         var batch = new StorageBatch();
         using (var cursor = engine.Scan(StorageArea.Data, rows.Lower, rows.Upper, reverse: false))
