@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Coterie.Storage.Files;
 
 namespace Coterie.Bench;
 
@@ -18,19 +19,15 @@ internal static partial class PageCache
                 using var handle = File.OpenHandle(file);
 
                 // Pages that are not written yet would stay.
-                _ = Sync((int)handle.DangerousGetHandle());
+                DurableFile.Sync(file);
                 _ = Advise((int)handle.DangerousGetHandle(), 0, 0, DontNeed);
             }
-            catch (FileNotFoundException)
+            catch (IOException) when (!File.Exists(file))
             {
                 // A compaction has removed the file meanwhile.
             }
         }
     }
-
-    [LibraryImport("libc", EntryPoint = "fdatasync")]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
-    private static partial int Sync(int file);
 
     [LibraryImport("libc", EntryPoint = "posix_fadvise")]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]

@@ -2,10 +2,14 @@ using System.Globalization;
 using System.Text;
 using Coterie.Cluster.Transport;
 using Coterie.Model.Consistency;
+using Coterie.Model.Ids;
+using Coterie.Model.Keys;
 using Coterie.Model.Messages;
+using Coterie.Model.Wire;
 using Coterie.Repair.Exchanges;
 using Coterie.Simulator.Cluster;
 using Coterie.Simulator.Mistakes;
+using Coterie.Storage.Merkle;
 
 namespace Coterie.Simulator.Stories;
 
@@ -52,6 +56,8 @@ public sealed record MerkleStory(
         story.CutOff(newer);
         story.Ask(newer, $"UPDATE s.t SET v = 'coffee' WHERE {Key}", ConsistencyLevel.One);
         story.Simulation.RunFor(TimeSpan.FromMinutes(2));
+        Rehash(story, newer);
+        Rehash(story, older);
         var before = ValueAt(story, older);
         story.Heal();
 
@@ -83,6 +89,18 @@ public sealed record MerkleStory(
         story.Simulation.RunFor(TimeSpan.FromMinutes(4));
     }
 
+    /// <summary>Has a node read its summed leaves anew, because the chapter shows the hashes of rows, and exact counts.</summary>
+    private static void Rehash(StoryCluster story, SimulatedNode replica)
+    {
+        var table = replica.Node!.Metadata.Table("s", "t")!.StorageId;
+        var whole = KeyRange.OfTokens(table, Token.Minimum, new Token(long.MaxValue));
+        var summed = replica.Node.Leaves.Survey.From(whole.Lower, int.MaxValue).Where(static leaf => leaf.State == LeafState.Summed);
+        foreach (var some in summed.Select(leaf => whole.Within(leaf.Start, leaf.End)).Chunk(64))
+        {
+            HashesAt(story, replica, new TreeHashRequest(new(table, Cut: 0, Salt: 1, WithRecent: true), some).ToBytes(), Verb.TreeRehash);
+        }
+    }
+
     /// <summary>Reads the row from a node that is cut off, so that the read repairs nothing.</summary>
     private static string ValueAt(StoryCluster story, SimulatedNode node) =>
         Encoding.UTF8.GetString(story.Ask(node, $"SELECT v FROM s.t WHERE {Key}", ConsistencyLevel.One)[0][0]);
@@ -99,12 +117,12 @@ public sealed record MerkleStory(
         return new MerkleLevel(count, differs, newer[differs].Count, Short(newer[differs].Hash), Short(older[differs].Hash));
     }
 
-    private static IReadOnlyList<RangeHash> HashesAt(StoryCluster story, SimulatedNode replica, byte[] request)
+    private static IReadOnlyList<RangeHash> HashesAt(StoryCluster story, SimulatedNode replica, byte[] request, Verb verb = Verb.TreeHash)
     {
         var node = replica.Node!;
         var reply = story.Simulation.Run(
             replica.Machine.Process!,
-            async () => await node.Messenger!.AskAsync(node.Id, Verb.TreeHash, request, StoryCluster.MaxWait, CancellationToken.None),
+            async () => await node.Messenger!.AskAsync(node.Id, verb, request, StoryCluster.MaxWait, CancellationToken.None),
             StoryCluster.MaxWait);
         return RangeHashes.Read(reply.Body, TreeHashRequest.Read(request).Ranges.Count).Hashes;
     }
