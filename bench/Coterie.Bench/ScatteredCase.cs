@@ -21,7 +21,7 @@ internal static class ScatteredCase
     /// <summary>At the fixed rate, few reads arrive together, so they cannot share a thread.</summary>
     private const double SingleReadBound = 1.06;
 
-    /// <summary>Rows and disk blocks for each write. Only comparisons read any, at the ends of token ranges.</summary>
+    /// <summary>Rows and disk blocks for each write. The slow pass over all leaves has not begun yet.</summary>
     private const double ReadForWriteBound = 0.1;
 
     /// <param name="kinds">The requests to measure: write, read, or both if empty.</param>

@@ -52,7 +52,7 @@ public sealed class FalseAlarmTests : IAsyncDisposable
         Assert.Equal(1, askedOfThird);
 
         _pair.IsThirdDown = false;
-        Assert.All(await RowsReadAsync(CompareBothAsync), static read => Assert.InRange(read, 0, 2 * LeafRowsMax));
+        Assert.InRange((await RowsReadAsync(CompareBothAsync))[2], 1, 2 * LeafRowsMax);
 
         Assert.Equal([0, 0, 0], await RowsReadAsync(CompareBothAsync));
         Assert.Equal(0, _pair.Figures.RowsSent);
@@ -131,6 +131,9 @@ public sealed class FalseAlarmTests : IAsyncDisposable
 
         Assert.All(look.Parts, static part => Assert.True(part.IsEqual));
         Assert.Equal((Rows, false), (look.Left.Count, look.Left.IsSummed));
+
+        // The sums are as before: only the alarm's leaf differs from the third replica's.
+        Assert.All(await RowsReadAsync(() => _pair.CompareAsync(withThird: true)), static read => Assert.InRange(read, 1, LeafRowsMax));
     }
 
     [Fact]

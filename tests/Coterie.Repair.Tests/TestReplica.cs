@@ -116,7 +116,7 @@ internal sealed class TestReplica : IAsyncDisposable
     public void AwaitCheck(byte[] key)
     {
         var leaf = Leaves.Survey.From(key, 1)[0];
-        Leaves.Recount(leaf, leaf.Sum, awaitsCheck: true);
+        Leaves.Recount(leaf, leaf.Sum with { Hash = 0 }, awaitsCheck: true);
     }
 
     public byte[]? Row(byte[] key)

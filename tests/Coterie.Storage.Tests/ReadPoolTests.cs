@@ -37,6 +37,17 @@ public sealed class ReadPoolTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task A_read_that_hangs_holds_back_neither_earlier_replies_nor_later_reads()
+    {
+        await WarmUpAsync();
+        var (reply, later) = (new Completion<bool>(), new Work(static () => { }));
+        var sent = reply.Next().AsTask();
+        var hanging = new Work(() => Assert.True(Task.WhenAll(sent, later.Done.Task).Wait(MaxWait)));
+
+        await Task.WhenAll(await InOneTurnAsync([new Work(() => reply.SetResult(true)), hanging, later]));
+    }
+
+    [Fact]
     public async Task Short_reads_do_not_wait_for_long_work_before_them()
     {
         await WarmUpAsync();

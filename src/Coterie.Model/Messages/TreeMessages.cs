@@ -17,20 +17,25 @@ public readonly record struct TreeRequestHead(StorageId Table, long Cut, ulong S
     /// <summary>Always set. Requests without it, at format level 0, asked for hashes of the rows' encoding.</summary>
     private const byte MeaningFlag = 2;
 
+    private const byte OfRowsFlag = 4;
+
+    /// <summary>Asks for the hashes of the rows, even in summed leaves, which stay as they are. Since format level 13.</summary>
+    public bool OfRows { get; init; }
+
     public void Write(IBufferWriter<byte> destination)
     {
         destination.WriteUInt32(Table.Value);
         destination.WriteInt64(Cut);
         destination.WriteUInt64(Salt);
-        destination.WriteByte((byte)((WithRecent ? WithRecentFlag : 0) | MeaningFlag));
+        destination.WriteByte((byte)((WithRecent ? WithRecentFlag : 0) | (OfRows ? OfRowsFlag : 0) | MeaningFlag));
     }
 
     /// <exception cref="MalformedDataException">The header is truncated or has unknown flags.</exception>
     public static TreeRequestHead Read(ref ByteReader reader)
     {
         var (table, cut, salt, flags) = (new StorageId(reader.ReadUInt32()), reader.ReadInt64(), reader.ReadUInt64(), reader.ReadByte());
-        return (flags & ~WithRecentFlag) == MeaningFlag
-            ? new TreeRequestHead(table, cut, salt, (flags & WithRecentFlag) != 0)
+        return (flags & ~(WithRecentFlag | OfRowsFlag)) == MeaningFlag
+            ? new TreeRequestHead(table, cut, salt, (flags & WithRecentFlag) != 0) { OfRows = (flags & OfRowsFlag) != 0 }
             : throw new MalformedDataException($"unknown flags {flags} of a request about a tree");
     }
 }

@@ -9,7 +9,7 @@ namespace Coterie.Repair.Inspections;
 
 /// <summary>
 /// Inspects two replicas' Merkle trees one range at a time, to show a user what a repair would find. Sends the same requests as an
-/// <see cref="Exchange"/> but changes no rows. Recent writes are shown like any others.
+/// <see cref="Exchange"/> but changes nothing. Recent writes are shown like any others.
 /// </summary>
 /// <param name="messenger">Reaches both replicas by message, even if one is this node.</param>
 /// <param name="self">This node.</param>
@@ -29,8 +29,8 @@ public sealed class MerkleInspection(
 
     private const int RangesPerRequest = 64;
 
-    /// <summary>The summed leaves of a range are read anew if it has at most this many entries.</summary>
-    private const int ResetEntriesMax = 32 * 1_024;
+    /// <summary>The rows of a range with summed leaves are read if it has at most this many entries.</summary>
+    private const int ReadEntriesMax = 32 * 1_024;
 
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(3);
 
@@ -111,10 +111,11 @@ public sealed class MerkleInspection(
     /// </summary>
     private async Task<(List<RangeHash> Left, List<RangeHash> Right)> HashesAsync(ReplicaRequests replicas, List<KeyRange> ranges)
     {
-        var pairs = await AskHashesAsync(replicas, Verb.TreeHash, ranges);
-        if (pairs.Exists(IsSummed) && pairs.Sum(static pair => (double)Math.Max(pair.Left.Count, pair.Right.Count)) <= ResetEntriesMax)
+        var pairs = await AskHashesAsync(replicas, _head, ranges, RangesPerRequest);
+        if (pairs.Exists(IsSummed) && pairs.Sum(static pair => (double)Math.Max(pair.Left.Count, pair.Right.Count)) <= ReadEntriesMax)
         {
-            pairs = await AskHashesAsync(replicas, Verb.TreeRehash, ranges);
+            // One request may read only a few leaves.
+            pairs = await AskHashesAsync(replicas, _head with { OfRows = true }, ranges, perRequest: 1);
         }
 
         pairs = pairs.ConvertAll(static pair => IsSummed(pair) && !pair.Left.Matches(pair.Right) ? default : pair);
@@ -123,12 +124,13 @@ public sealed class MerkleInspection(
         static bool IsSummed((RangeHash Left, RangeHash Right) pair) => pair.Left.IsSummed || pair.Right.IsSummed;
     }
 
-    private async Task<List<(RangeHash Left, RangeHash Right)>> AskHashesAsync(ReplicaRequests replicas, Verb verb, List<KeyRange> ranges)
+    private async Task<List<(RangeHash Left, RangeHash Right)>> AskHashesAsync(
+        ReplicaRequests replicas, TreeRequestHead head, List<KeyRange> ranges, int perRequest)
     {
         var pairs = new List<(RangeHash, RangeHash)>();
-        foreach (var some in ranges.Chunk(RangesPerRequest))
+        foreach (var some in ranges.Chunk(perRequest))
         {
-            var (mine, theirs) = await replicas.HashesAsync(left, right, verb, new TreeHashRequest(_head, some));
+            var (mine, theirs) = await replicas.HashesAsync(left, right, Verb.TreeHash, new TreeHashRequest(head, some));
             pairs.AddRange(mine.Hashes.Zip(theirs.Hashes));
         }
 

@@ -13,7 +13,11 @@ internal sealed class LeafChecks(MerkleLeaves leaves, LeafHasher hasher, TreeOpt
 {
     private const int SmallTableLeavesMax = 64;
 
+    /// <summary>Each of three replicas reads a leaf for a check. The one that asks for it is charged for all.</summary>
+    private const int ReadingsPerCheck = 3;
+
     private byte[]? _next;
+    private bool _countsFirst;
     private long _passBegan;
 
     /// <summary>The entries that may still be read; negative after a leaf that was larger than the budget.</summary>
@@ -24,12 +28,25 @@ internal sealed class LeafChecks(MerkleLeaves leaves, LeafHasher hasher, TreeOpt
     {
         var budget = (long)(options.CleanRowsPerSecond * options.Interval.TotalSeconds);
         _credit = Math.Min(_credit + budget, budget);
-        foreach (var view in _credit > 0 && (_next is not null || TryBeginPass()) ? TakeFromPass(_next!) : [])
+        if (_credit > 0)
         {
-            cancellationToken.ThrowIfCancellationRequested();
-            await VerifyAsync(view);
+            // Either could use all the credit, so they take turns at going first.
+            _countsFirst = !_countsFirst;
+            await (_countsFirst ? CountAsync() : Task.CompletedTask);
+            foreach (var view in _credit > 0 && (_next is not null || TryBeginPass()) ? TakeFromPass(_next!) : [])
+            {
+                cancellationToken.ThrowIfCancellationRequested();
+                await VerifyAsync(view);
+            }
+
+            await (_countsFirst ? Task.CompletedTask : CountAsync());
         }
 
+        return _next is not null || _credit < 0;
+    }
+
+    private async Task CountAsync()
+    {
         foreach (var view in Uncounted().TakeWhile(_ => _credit > 0))
         {
             _credit -= view.EstimatedEntries;
@@ -38,8 +55,6 @@ internal sealed class LeafChecks(MerkleLeaves leaves, LeafHasher hasher, TreeOpt
                 leaves.Recount(view, reading.Total, awaitsCheck: false);
             }
         }
-
-        return _next is not null || _credit < 0;
     }
 
     private IEnumerable<LeafView> Uncounted() =>
@@ -60,7 +75,9 @@ internal sealed class LeafChecks(MerkleLeaves leaves, LeafHasher hasher, TreeOpt
         counters.CleanLeavesRead.Increment();
         if (view is { State: LeafState.Summed, AwaitsCheck: false })
         {
-            leaves.Recount(view, found, awaitsCheck: found.Hash != view.Sum.Hash);
+            var awaitsCheck = found.Hash != view.Sum.Hash;
+            _credit -= awaitsCheck ? ReadingsPerCheck * found.Count : 0;
+            leaves.Recount(view, found, awaitsCheck);
         }
         else if ((found.Hash, found.Count) != (view.Sum.Hash, view.Sum.Count) || found.OldestPurgeable < view.Sum.OldestPurgeable)
         {

@@ -50,7 +50,7 @@ internal sealed class MerkleAnswers(IStorageEngine engine, MerkleLeaves leaves, 
         {
             unread.Clear();
             var left = HashedEntriesMax - rowsRead;
-            if (left <= 0 || !leaves.Survey.TrySummarize(ranges[i].Lower, ranges[i].Upper, left, out var sum, unread))
+            if (left <= 0 || !leaves.Survey.TrySummarize(ranges[i].Lower, ranges[i].Upper, left, out var sum, unread, head.OfRows))
             {
                 continue;
             }

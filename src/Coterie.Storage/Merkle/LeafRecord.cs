@@ -63,10 +63,15 @@ public readonly record struct LeafRecord(LeafState State, LeafSum Sum, long Writ
         batch.Put(StorageArea.Trees, start, bytes[..length]);
     }
 
-    /// <summary>The record after a merge into one of the leaf's entries. The counts stay, since the entry may have existed.</summary>
+    /// <summary>
+    /// The record after a merge into one of the leaf's entries. The entry may have existed, so the count stays. It may have had a tombstone
+    /// too, so those are counted only up to the number of entries.
+    /// </summary>
     /// <param name="splits">Whether the entry starts a new leaf. The hash is then lost, because it cannot be divided.</param>
     internal LeafRecord AfterMerge(in LeafSum operand, bool splits) => new(
-        HasHash && !splits ? LeafState.Summed : LeafState.Unknown, Sum.Plus(operand with { Count = 0, Tombstones = 0 }), Writes + 1);
+        HasHash && !splits ? LeafState.Summed : LeafState.Unknown,
+        Sum.Plus(operand with { Count = 0, Tombstones = Sum.Tombstones < Sum.Count ? operand.Tombstones : 0 }),
+        Writes + 1);
 
     /// <summary>The record after a change whose effect on the hash is not known.</summary>
     /// <param name="oldestPurgeable">A lower bound for the data that the change adds.</param>

@@ -54,7 +54,8 @@ public sealed class LeafSurvey
     /// Sums the leaves that have a hash and lie wholly within the range. Lists the other leaves, which the caller must read. Returns false
     /// if those have more than an estimated <paramref name="entriesMax"/> entries.
     /// </summary>
-    public bool TrySummarize(byte[] lower, byte[] upper, long entriesMax, out RangeSum sum, List<LeafView> unread)
+    /// <param name="cleanOnly">True to list summed leaves too.</param>
+    public bool TrySummarize(byte[] lower, byte[] upper, long entriesMax, out RangeSum sum, List<LeafView> unread, bool cleanOnly = false)
     {
         sum = RangeSum.Empty;
         var entries = 0L;
@@ -62,14 +63,15 @@ public sealed class LeafSurvey
         foreach (var view in Walk(_indexOf, lower, upper))
         {
             var isWhole = passed.AsSpan().SequenceCompareTo(view.Start) <= 0 && upper.AsSpan().SequenceCompareTo(view.End) >= 0;
-            if (view.Record.HasHash && isWhole)
+            if (isWhole && (cleanOnly ? view.State == LeafState.Clean : view.Record.HasHash))
             {
                 sum = sum.Plus(view);
             }
             else
             {
                 // A part of a large leaf may be small.
-                entries += Math.Min(view.Sum.Count + view.Record.Writes, isWhole ? long.MaxValue : 1 << EntryHash.LeafBitsMin);
+                var size = view.Record.HasHash ? view.EstimatedEntries : view.Sum.Count + view.Record.Writes;
+                entries += Math.Min(size, isWhole ? long.MaxValue : 1 << EntryHash.LeafBitsMin);
                 unread.Add(passed.AsSpan().SequenceCompareTo(view.Start) > 0 ? view with { Start = passed } : view);
                 if (entries > entriesMax)
                 {

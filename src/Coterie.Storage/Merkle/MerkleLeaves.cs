@@ -3,6 +3,7 @@ using Coterie.Model.Keys;
 using Coterie.Model.Messages;
 using Coterie.Model.Rows;
 using Coterie.Model.Threading;
+using Coterie.Model.Time;
 using Microsoft.Extensions.Logging;
 
 namespace Coterie.Storage.Merkle;
@@ -25,6 +26,7 @@ public sealed class MerkleLeaves
     private readonly RehashQueue _unknown;
     private readonly LeafLoading _loading;
     private readonly MerkleLeavesOptions _options;
+    private readonly TimeProvider _time;
     private readonly long _start;
 
     // The state of the batch being filled. Used only on the writer loop.
@@ -35,6 +37,7 @@ public sealed class MerkleLeaves
     private readonly MergedOperands _merged = new();
     private readonly LeafCuts _cuts = new();
     private LeafSnapshot? _reading;
+    private CreationTime _soon;
     private LeafIndex? _last;
     private long _filled;
     private long _committed;
@@ -46,7 +49,7 @@ public sealed class MerkleLeaves
         _recent = new RecentWrites(time, options.RecentWindow, options.RecentMax);
         _unknown = new RehashQueue(_tables);
         _loading = new LeafLoading(engine, logger);
-        _options = options;
+        (_options, _time) = (options, time);
         _start = time.GetUtcNow().Ticks;
         Survey = new LeafSurvey(_lock, _tables, IndexOf);
     }
@@ -186,7 +189,10 @@ public sealed class MerkleLeaves
         }
     }
 
-    /// <summary>Takes the counts, but not the hash, from a reading of a summed leaf. They are stored with the leaf's next write.</summary>
+    /// <summary>
+    /// Takes the counts, but not the hash, from a reading of a summed leaf. If the hash is that of the rows, the leaf is clean. Both are
+    /// stored with the leaf's next write.
+    /// </summary>
     /// <param name="awaitsCheck">True to have the next comparison of replicas verify the leaf.</param>
     public void Recount(in LeafView view, in LeafSum read, bool awaitsCheck)
     {
@@ -198,7 +204,8 @@ public sealed class MerkleLeaves
             }
 
             var sum = record.Sum with { Count = read.Count, Tombstones = read.Tombstones };
-            leaf.Record = record with { Sum = sum, Writes = record == view.Record ? 0 : Math.Max(1, record.Writes - view.Record.Writes) };
+            leaf.Record = record != view.Record ? record with { Sum = sum, Writes = Math.Max(1, record.Writes - view.Record.Writes) }
+                : new LeafRecord(read.Hash == sum.Hash ? LeafState.Clean : LeafState.Summed, sum);
             leaf.AwaitsCheck |= awaitsCheck;
             IndexOf(TableOf(leaf.Start)).Checks += awaitsCheck ? 1 : 0;
         }
@@ -279,6 +286,8 @@ public sealed class MerkleLeaves
     {
         using (_lock.Enter())
         {
+            // A tombstone counts as one even if its coordinator's clock is a little ahead.
+            _soon = new CreationTime(_time.GetUtcNow().AddSeconds(1).ToUnixTimeMilliseconds());
             _filled++;
             MarkFrom(batch, 0);
             foreach (var write in _deferred)
@@ -443,7 +452,7 @@ public sealed class MerkleLeaves
         try
         {
             var key = DataKey.RowOf(recordKey);
-            var operand = LeafSum.Of(key, row, now: default);
+            var operand = LeafSum.Of(key, row, _soon);
             if (operand.Count == 0 || _merged.TryAdd(operand.Hash))
             {
                 Change(leaf, record.AfterMerge(operand, Splits(leaf, key, operand)), operand.OldestPurgeable);

@@ -5,8 +5,9 @@ namespace Coterie.Storage.Rocks;
 /// <summary>A few threads for blocking disk reads, behind a bounded queue, so that a cold read never blocks a thread-pool thread.</summary>
 /// <remarks>
 /// Most short reads find their blocks in the system's page cache, and cost less than waking a thread. So one thread is woken for all
-/// that arrive in a turn of a network thread, and as an <see cref="EventLoop"/> it sends their replies too. While reads wait for the
-/// disk, each gets a thread of its own. Idle threads wait on a monitor, because SemaphoreSlim spins and yields a hundred times.
+/// that arrive in a turn of a network thread. It runs them in a turn of its own <see cref="EventLoop"/>, which then sends their replies.
+/// If one of them blocks, that loop's standby passes on the replies and the remaining reads. While reads wait for the disk, each gets a
+/// thread of its own. Idle threads wait on a monitor, because SemaphoreSlim spins and yields a hundred times before it sleeps.
 /// </remarks>
 internal sealed class ReadPool : IThreadPoolWorkItem, IAsyncDisposable
 {
@@ -91,24 +92,47 @@ internal sealed class ReadPool : IThreadPoolWorkItem, IAsyncDisposable
         }
     }
 
-    /// <param name="mayBlock">False if replies wait for this thread. It then takes only a read that is likely to be quick.</param>
-    private IStorageWork? Take(bool mayBlock)
+    /// <summary>Waits for work. Returns null once the pool has stopped and has none left.</summary>
+    private IStorageWork? Take()
     {
         lock (_lock)
         {
-            while (mayBlock && _queue.Count == 0 && !_stopping)
+            while (_queue.Count == 0 && !_stopping)
             {
                 Monitor.Wait(_lock);
             }
 
-            if (!_queue.TryPeek(out var work) || IsQuick(work))
+            if (_queue.TryDequeue(out var work) && !IsQuick(work))
             {
-                return work is null ? null : _queue.Dequeue();
+                WakeIfQueued();
             }
 
-            work = mayBlock ? _queue.Dequeue() : null;
-            WakeIfQueued();
             return work;
+        }
+    }
+
+    /// <summary>Takes the next work if replies may wait for it. Otherwise another thread is woken for it.</summary>
+    private IStorageWork? TakeQuick()
+    {
+        lock (_lock)
+        {
+            if (_queue.TryPeek(out var work) && IsQuick(work))
+            {
+                return _queue.Dequeue();
+            }
+
+            WakeIfQueued();
+            return null;
+        }
+    }
+
+    /// <summary>Called when a thread has been blocked for a while. The reads that were to share it get threads of their own.</summary>
+    private void NoteBlocked()
+    {
+        lock (_lock)
+        {
+            _fastReads = 0;
+            WakeIfQueued();
         }
     }
 
@@ -123,9 +147,14 @@ internal sealed class ReadPool : IThreadPoolWorkItem, IAsyncDisposable
         }
     }
 
-    private sealed class Reader : IEventSource
+    /// <summary>One of the pool's threads, with its standby. The two never read at the same time.</summary>
+    private sealed class Reader : IEventSource, IThreadPoolWorkItem
     {
         private readonly ReadPool _pool;
+        private readonly object _ended = new();
+
+        /// <summary>The first work of the turn; null between turns.</summary>
+        private IStorageWork? _first;
 
         public Reader(ReadPool pool, string name) => (_pool, Loop) = (pool, new EventLoop(this, name));
 
@@ -133,14 +162,53 @@ internal sealed class ReadPool : IThreadPoolWorkItem, IAsyncDisposable
 
         public bool Poll(bool mayBlock)
         {
-            var reads = 0;
-            for (; reads < ReadsPerTurn && _pool.Take(mayBlock && reads == 0) is { } work; reads++)
+            if (!mayBlock)
+            {
+                return true;
+            }
+
+            AwaitSlowTurn();
+            if ((_first = _pool.Take()) is null)
+            {
+                return false;
+            }
+
+            // Nothing can be queued while a slow turn is still ending. This read is then not watched, so no other joins it.
+            if (!EventLoop.TryQueue(this))
+            {
+                Read(readsMax: 1);
+            }
+
+            return true;
+        }
+
+        public void Execute() => Read(ReadsPerTurn);
+
+        private void Read(int readsMax)
+        {
+            _pool.Run(_first!);
+            for (var reads = 1; reads < readsMax && _pool.TakeQuick() is { } work; reads++)
             {
                 _pool.Run(work);
             }
 
-            // A thread that may wait gets no work only once the pool has stopped.
-            return reads > 0 || !mayBlock;
+            lock (_ended)
+            {
+                _first = null;
+                Monitor.Pulse(_ended);
+            }
+        }
+
+        private void AwaitSlowTurn()
+        {
+            lock (_ended)
+            {
+                while (_first is not null)
+                {
+                    _pool.NoteBlocked();
+                    Monitor.Wait(_ended);
+                }
+            }
         }
     }
 }

@@ -5,6 +5,7 @@ using Coterie.Model.Messages;
 using Coterie.Model.Rows;
 using Coterie.Replica.Deletes;
 using Coterie.Replica.Merkle;
+using Coterie.Replica.Trees;
 using Coterie.Storage;
 using Coterie.Storage.Merkle;
 using Coterie.Storage.Writer;
@@ -271,6 +272,54 @@ public sealed class SummedLeafTests
 
         Assert.Equal(Scan(replica).Total.Count, replica.Leaves.EstimateEntries(Table.Value));
         Assert.Equal((summed.Hash, false), (replica.Hash().Hash, replica.Hash().AwaitsCheck));
+    }
+
+    [Fact]
+    public async Task A_small_table_is_counted_while_a_pass_runs()
+    {
+        await using var replica = await HashedAsync();
+        var pass = new TreeOptions { CleanPassMin = TimeSpan.Zero, CleanRowsPerSecond = 40 };
+        var (isWritten, verified) = (false, 0L);
+
+        await replica.KeepUntilAsync(
+            () =>
+            {
+                if (!isWritten && (verified = replica.Counters.CleanLeavesRead.Value) > 0)
+                {
+                    isWritten = replica.Writer.TryEnqueue(new ClientWrite(Views(replica)[1].Start, TestData.Value(2, "new")));
+                }
+
+                return Views(replica)[1].Record is { State: LeafState.Summed, Writes: 0 };
+            },
+            pass);
+
+        Assert.InRange(replica.Counters.CleanLeavesRead.Value - verified, 0, Described(replica).Leaves / 4);
+    }
+
+    /// <summary>With a single copy, nothing else could find later rot in it.</summary>
+    [Fact]
+    public async Task A_summed_leaf_that_only_got_new_rows_becomes_clean_when_it_is_counted()
+    {
+        await using var replica = await HashedAsync();
+        var inserted = Enumerable.Range(Rows, 100).First(static id => !StartsLeaf(id));
+        await OverwriteAsync(replica, [inserted], timestamp: 2);
+
+        await replica.KeepUntilAsync(() => Described(replica).Writes == 0);
+
+        Assert.Equal(LeafState.Clean, LeafOf(replica, inserted).State);
+        AssertHashIsTrue(replica);
+    }
+
+    [Fact]
+    public async Task Deletes_are_counted_at_once_but_not_beyond_the_rows()
+    {
+        await using var replica = await HashedAsync(rows: 3);
+        var now = new Model.Time.CreationTime(replica.Time.GetUtcNow().ToUnixTimeMilliseconds());
+        for (var deletes = 1; deletes <= 5; deletes++)
+        {
+            await WriteAsync(replica, new Change(batch => batch.Merge(StorageArea.Data, Key(1), TestData.Tombstone(1 + deletes, now))));
+            Assert.Equal(Math.Min(deletes, 3), Described(replica).Tombstones);
+        }
     }
 
     [Theory]
