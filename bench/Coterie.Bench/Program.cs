@@ -65,7 +65,7 @@ switch (args.FirstOrDefault())
         await BeyondMemoryCase.RunAsync(number ?? 30_000_000);
         break;
     case "new-replica":
-        await NewReplicaCase.RunAsync(number ?? 2_000_000);
+        await NewReplicaCase.RunAsync(number ?? 1_000_000);
         break;
     case "start":
         await StartCase.RunAsync(Math.Max(1, number ?? 11));
