@@ -39,6 +39,7 @@ internal sealed class PairComparer(RepairParts parts, CancellationToken stopping
                 parts.Cluster.Messenger, parts.Cluster.Self, parts.Options.RequestTimeout, figures, stopping)
             {
                 Began = parts.Cluster.Metadata.Current.Epoch,
+                IsAlive = parts.Cluster.Liveness.IsAlive,
             };
             var begun = StartOfExchange();
             var rules = parts.Backlog.RulesOf(target.Table, begun);

@@ -16,6 +16,8 @@ internal sealed class ReplicaRequests(IMessenger messenger, NodeId self, TimeSpa
     /// <summary>The epoch in which the exchange began. Its requests carry it, so that they are refused after a reset of floors.</summary>
     public Epoch? Began { get; init; }
 
+    public Func<NodeId, bool> IsAlive { get; init; } = static _ => true;
+
     /// <summary>Reads one page of the rows with these keys, starting at the given index.</summary>
     /// <remarks>
     /// A page may cover only a few of the keys in a request, and the rest must be sent again. So after such a page, requests name only
@@ -39,9 +41,11 @@ internal sealed class ReplicaRequests(IMessenger messenger, NodeId self, TimeSpa
         return (RangeHashes.Read(first, request.Ranges.Count), RangeHashes.Read(second, request.Ranges.Count));
     }
 
-    /// <summary>Asks a replica that the exchange does not depend on. Returns null if it does not reply in time, or refuses.</summary>
+    /// <summary>Asks a replica that the exchange does not depend on. Returns null if it is down, is late, or refuses.</summary>
     public async Task<byte[]?> TryAskAsync(NodeId node, Verb verb, byte[] body, TimeSpan waitMax) =>
-        await messenger.AskAsync(node, verb, body, waitMax, cancellationToken) is { Status: ReplyStatus.Ok } reply ? reply.Body : null;
+        IsAlive(node) && await messenger.AskAsync(node, verb, body, waitMax, cancellationToken) is { Status: ReplyStatus.Ok } reply
+            ? reply.Body
+            : null;
 
     /// <summary>Sends the same request to both replicas in parallel.</summary>
     /// <exception cref="ExchangeFailedException">A replica did not reply, or refused.</exception>

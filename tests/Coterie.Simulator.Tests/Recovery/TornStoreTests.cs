@@ -26,7 +26,12 @@ public sealed class TornStoreTests
             var (node, key) = (nodes[torn], torn + 1);
             var before = node.CopyDisk();
             script.Must(new CqlRequest($"INSERT INTO d.t (k, v) VALUES ({key}, 0)", Quorum));
-            DiskSteps.GoBack(node, before);
+
+            // A real process takes a second to start. Within the simulator's few milliseconds, its peers may not notice that it was down.
+            node.Crash(silent: false);
+            script.Wait(1);
+            node.RestoreDisk(before);
+            node.Start();
             script.Await(() => node.IsServing);
             Assert.True(node.IsWhole);
 
