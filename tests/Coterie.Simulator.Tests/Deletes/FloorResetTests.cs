@@ -47,7 +47,9 @@ public sealed class FloorResetTests
         run.Cluster.AwaitServing(Limit);
         run.AssertTimestampsArePresent();
         run.Await(() => run.Cluster.Nodes.All(node => HorizonOf(node) > deleted && HorizonOf(node) < run.Now));
-        Assert.Null(run.Cluster.Divergence(3));
+
+        // A replica that has learned the horizon sweeps the tombstone only in its next exchange.
+        run.Await(() => run.Cluster.Divergence(3) is null);
         Assert.Empty(run.Insist(absent, "SELECT v FROM l.t WHERE k IN (1, 2)").Rows);
         Assert.Equal(1, run.Number(absent, "SELECT v FROM l.t WHERE k = 3"));
         string[] rewritten = ["l.t WHERE k = 4", "l.s WHERE k = 1", "l.c WHERE k = 1", "g.t WHERE k = 1"];

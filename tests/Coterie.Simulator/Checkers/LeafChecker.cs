@@ -46,7 +46,7 @@ public sealed class LeafChecker
     /// <summary>Checks the records from the start up to the end. During a commit, they may differ from memory.</summary>
     private string? WrongIn(SimulatedNode node, byte[] start, byte[] end, byte[] tableEnd)
     {
-        var store = node.Engine!;
+        var store = node.Store!;
         using var records = store.Scan(StorageArea.Trees, start, tableEnd, reverse: false);
         for (var isAtRecord = records.MoveNext(); isAtRecord && records.Key.SequenceCompareTo(end) < 0;)
         {

@@ -155,6 +155,9 @@ public sealed class SimulatedNode
     /// <summary>The node's storage engine, or null while the machine is down.</summary>
     public IStorageEngine? Engine { get; private set; }
 
+    /// <summary>The store under the engine's wrappers, for a checker whose reads must not be counted or changed.</summary>
+    public IStorageReader? Store { get; private set; }
+
     public IPEndPoint Cql => new(Machine.Address, CqlPort);
 
     public IPEndPoint Peer => new(Machine.Address, PeerPort);
@@ -246,7 +249,7 @@ public sealed class SimulatedNode
         CollectProbes();
         _lastMetadata = LastMetadata;
         Node = null;
-        Engine = null;
+        (Engine, Store) = (null, null);
     }
 
     /// <summary>Kills the process, if there is one.</summary>
@@ -362,6 +365,7 @@ public sealed class SimulatedNode
             }
 
             var memory = new MemoryEngine(Disk, process.Time, DrawSyncLatency, _options.Merge, Program);
+            Store = memory;
             var engine = Engine = _options.Engine(Space.Wrap(SlowDisk.Wrap(memory, process.Time)));
             var node = Node = new CoterieNode(Parts(process, engine, options));
             if (GivesUpUncheckedWrites)
