@@ -24,7 +24,18 @@ public sealed class CartReadTests
     {
         // Seeds run side by side, each on its own thread.
         using var steps = new ThreadLocal<long>();
-        Script.Run(new SimulatedClusterOptions { Engine = engine => new CountingEngine(engine, steps) }, script =>
+
+        // Comparisons of replicas and the counting of Merkle leaves read rows in the background, which would count as steps.
+        var options = new SimulatedClusterOptions
+        {
+            Engine = engine => new CountingEngine(engine, steps),
+            Configure = static node => node with
+            {
+                Repair = node.Repair with { Enabled = false },
+                Trees = node.Trees with { CleanRowsPerSecond = 0 },
+            },
+        };
+        Script.Run(options, script =>
         {
             var random = script.Cluster.Simulation.RandomStream("lines");
             script.Must(Keyspace, Create);
