@@ -15,7 +15,7 @@ public sealed class EventStoreTests
 
     [Fact]
     public void Repeating_an_append_under_a_new_id_is_found() =>
-        new EventRun { Mistake = EventMistake.RepeatsWithNewId }.MustBeFound(new EventRun(), 20, "is stored");
+        new EventRun { Mistake = EventMistake.RepeatsWithNewId }.MustBeFound(new EventRun(), 100, "is stored");
 
     [Fact]
     public void A_snapshot_that_outlives_a_masking_is_found() =>
