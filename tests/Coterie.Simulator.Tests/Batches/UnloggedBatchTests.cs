@@ -16,5 +16,6 @@ public sealed class UnloggedBatchTests
 
     [Fact]
     public void A_commit_that_is_torn_is_found() =>
-        (Unlogged with { Cluster = new() { Engine = static engine => new TornCommit(engine) } }).MustBeFound(Unlogged, 200, "of its 2 rows");
+        (Unlogged with { Cluster = new() { Engine = static engine => new TornCommit(engine) } })
+            .MustBeFound(Unlogged, 200, "of its 2 rows");
 }
