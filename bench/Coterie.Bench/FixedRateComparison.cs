@@ -50,13 +50,15 @@ internal sealed class FixedRateComparison : IAsyncDisposable
     }
 
     /// <summary>Waits until both clusters have hashed and compacted the rows that were written.</summary>
-    public Task SettleAsync() => Task.WhenAll(_clusters.Select(static async cluster =>
+    public Task SettleAsync() => Task.WhenAll(_clusters.Select(SettleAsync));
+
+    public static async Task SettleAsync(BenchCluster cluster)
     {
         await cluster.SettleAsync();
         await Polling.UntilAsync(
             "compactions have ended", TimeSpan.FromSeconds(1),
             async () => await cluster.MetricAsync("coterie_storage_compaction_debt_bytes") == 0);
-    }));
+    }
 
     /// <summary>Runs the prepared load in both clusters, after a warm-up.</summary>
     /// <param name="kind">The requests: write or read.</param>
@@ -111,8 +113,7 @@ internal sealed class FixedRateComparison : IAsyncDisposable
     public static TurnReport Run(LoadOptions load, int? rate, int seconds)
     {
         load = load with { Connections = 3, InFlight = rate is null ? 128 : load.InFlight };
-        var report = new LoadLoop(load with { Rate = rate, Duration = TimeSpan.FromSeconds(seconds) }).Run(CancellationToken.None);
-        return new TurnReport(report.Operations, report.Errors.Values.Sum(), report.P50Ms, report.P99Ms, report.P999Ms);
+        return TurnReport.Of(new LoadLoop(load with { Rate = rate, Duration = TimeSpan.FromSeconds(seconds) }).Run(CancellationToken.None));
     }
 
     public async ValueTask DisposeAsync()
@@ -149,7 +150,10 @@ internal sealed class FixedRateComparison : IAsyncDisposable
     /// <param name="BlocksRead">The same for blocks from its disk, apart from compactions.</param>
     internal sealed record Ratios(double Cpu, double P50, double P99, double RowsRead, double BlocksRead);
 
-    internal sealed record TurnReport(long Requests, long Errors, double P50Ms, double P99Ms, double P999Ms);
+    internal sealed record TurnReport(long Requests, long Errors, double P50Ms, double P99Ms, double P999Ms)
+    {
+        public static TurnReport Of(LoadReport load) => new(load.Operations, load.Errors.Values.Sum(), load.P50Ms, load.P99Ms, load.P999Ms);
+    }
 
     private sealed record Turn(TurnReport Report, Cost Cost, double RowsRead, double BlocksRead);
 }

@@ -16,15 +16,10 @@ internal static class ReleaseCase
     private const int Carts = 50_000;
 
     /// <summary>
-    /// The bound on this build's CPU time as a multiple of the baseline's, without the read pool. Equal builds have measured 1.00
-    /// to 1.02. The pool is left out because it hashes Merkle leaves for repairs, which run on a timer.
+    /// The bound on this build's CPU time as a multiple of the baseline's. Equal builds have measured 1.00 to 1.02, apart from the Merkle
+    /// hashing that 0.13.0 does on a timer. That only lowers the ratio.
     /// </summary>
     private const double RatioMax = 1.06;
-
-    /// <summary>The same bound with the read pool included. The pool has changed the ratio of equal builds by an eighth.</summary>
-    private const double WholeRatioMax = 1.2;
-
-    private const string ReadPool = "storage read";
 
     /// <summary>A node counts as warm once the JIT compiler takes less than this share of its time.</summary>
     private const double CompilingShareMax = 0.05;
@@ -105,11 +100,7 @@ internal static class ReleaseCase
         var (ours, theirs) = (Cost.Sum(rounds.ConvertAll(static one => one[0])), Cost.Sum(rounds.ConvertAll(static one => one[1])));
         Cost.Print(kind, rounds);
         Verdict.Require($"no {kind} failed", ours.Errors + theirs.Errors == 0);
-        var what = $"CPU time of one {kind}, against the baseline";
-        Verdict.AtMost(what, ours.Microseconds() / theirs.Microseconds(), WholeRatioMax, aim: RatioMax);
-        Verdict.AtMost($"{what}, without the read pool", Steady(ours) / Steady(theirs), RatioMax);
-
-        static double Steady(Cost cost) => cost.Microseconds() - cost.Microseconds(ReadPool);
+        Verdict.AtMost($"CPU time of one {kind}, against the baseline", ours.Microseconds() / theirs.Microseconds(), RatioMax, aim: 1);
     }
 
     private sealed record Side(BenchCluster Cluster, Dictionary<string, LoadOptions> Loads);

@@ -1,3 +1,6 @@
+using Coterie.Tools.LoadGenerator;
+using TurnReport = Coterie.Bench.FixedRateComparison.TurnReport;
+
 namespace Coterie.Bench;
 
 /// <summary>
@@ -6,11 +9,10 @@ namespace Coterie.Bench;
 /// </summary>
 internal static class ScatteredCase
 {
-    /// <summary>At full load, 0.13.0 falls behind with its Merkle trees, and so does not pay for its writes within a turn.</summary>
     private const int Rate = 5_000;
 
-    /// <summary>The turns together are long enough for a compaction of the whole table, and for several comparisons of replicas.</summary>
-    private const int SecondsOfWriteTurn = 40;
+    /// <summary>The turns together are long enough for two compactions of the whole table.</summary>
+    private const int WritesOfTurn = 400_000;
     private const int SecondsOfReadTurn = 4;
     private const int Turns = 4;
 
@@ -35,7 +37,7 @@ internal static class ScatteredCase
             var what = $"CPU time of a {kind} to {rows:N0} rows, against the baseline";
             if (kind == "write")
             {
-                var writes = await comparison.CompareAsync(kind, Rate, SecondsOfWriteTurn, Turns);
+                var writes = await comparison.CompareAsync(kind, Turns, WriteAsync);
                 Verdict.AtMost(what, writes.Cpu, WriteBound);
                 Verdict.AtMost("rows that a node reads for each write", writes.RowsRead, ReadForWriteBound);
                 Verdict.AtMost("disk blocks that it reads, apart from compactions", writes.BlocksRead, ReadForWriteBound);
@@ -48,5 +50,17 @@ internal static class ScatteredCase
                 Verdict.AtMost($"{what}, at full load", batched.Cpu, ReadBound);
             }
         }
+    }
+
+    /// <summary>
+    /// Writes at full load, and then includes the work that this has left: a comparison of the replicas, and compactions. Otherwise a
+    /// cluster that falls behind would not pay for its writes.
+    /// </summary>
+    private static async Task<TurnReport> WriteAsync(BenchCluster cluster, LoadOptions load)
+    {
+        var report = new LoadLoop(load with { Connections = 3, InFlight = 128 }).Send(WritesOfTurn, CancellationToken.None);
+        await cluster.RepairAsync();
+        await FixedRateComparison.SettleAsync(cluster);
+        return TurnReport.Of(report);
     }
 }

@@ -22,7 +22,7 @@ internal static class UpkeepCase
     private const int Devices = 1_000;
     private const int Clients = 10;
 
-    /// <summary>As for <see cref="ReleaseCase"/> with its read pool, whose work depends on when comparisons run.</summary>
+    /// <summary>The reading depends on when comparisons run, which has changed the ratio of equal builds by an eighth.</summary>
     private const double CpuBound = 1.2;
 
     private static readonly string[] Kinds = ["grow", "log", "conditional", "counter", "feed", "race", "read-back"];
