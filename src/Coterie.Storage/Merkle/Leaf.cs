@@ -40,6 +40,9 @@ public sealed class Leaf(byte[] start, LeafRecord record)
 
     internal bool IsQueuedToRehash { get; set; }
 
+    /// <summary>Whether the leaf is one of the <see cref="HotLeaves"/>.</summary>
+    internal bool IsHot { get; set; }
+
     /// <summary>True if the batch being written replaces the leaf.</summary>
     internal bool IsBeingReplaced { get; set; }
 

@@ -8,9 +8,9 @@ namespace Coterie.Storage.Merkle;
 /// </summary>
 internal sealed class LeafChanges
 {
-    private readonly List<(Leaf Leaf, LeafRecord Record)> _changes = [];
+    private readonly List<LeafChange> _changes = [];
 
-    public ReadOnlySpan<(Leaf Leaf, LeafRecord Record)> All => CollectionsMarshal.AsSpan(_changes);
+    public ReadOnlySpan<LeafChange> All => CollectionsMarshal.AsSpan(_changes);
 
     /// <summary>The leaf's record, with the batch's changes so far.</summary>
     public LeafRecord RecordOf(Leaf leaf) => leaf.ChangeAt < 0 ? leaf.Record : _changes[leaf.ChangeAt].Record;
@@ -20,21 +20,11 @@ internal sealed class LeafChanges
         if (leaf.ChangeAt < 0)
         {
             leaf.ChangeAt = _changes.Count;
-            _changes.Add(default);
+            _changes.Add(new LeafChange(leaf, record, leaf.LastBatch));
         }
-
-        _changes[leaf.ChangeAt] = (leaf, record);
-    }
-
-    /// <summary>Adds the new records to the batch. A leaf that was dirty and stays so needs none.</summary>
-    public void PutRecords(StorageBatch batch)
-    {
-        foreach (ref readonly var change in All)
+        else
         {
-            if (change.Record.HasHash || change.Leaf.Record.HasHash)
-            {
-                change.Record.Put(batch, change.Leaf.Start);
-            }
+            _changes[leaf.ChangeAt] = _changes[leaf.ChangeAt] with { Record = record };
         }
     }
 
@@ -48,3 +38,6 @@ internal sealed class LeafChanges
         _changes.Clear();
     }
 }
+
+/// <param name="BatchBefore">The last batch that wrote to the leaf before this one.</param>
+internal readonly record struct LeafChange(Leaf Leaf, LeafRecord Record, long BatchBefore);

@@ -24,6 +24,7 @@ public sealed class MerkleLeaves
     private readonly SortedDictionary<uint, LeafIndex> _tables = [];
     private readonly RecentWrites _recent;
     private readonly RehashQueue _unknown;
+    private readonly HotLeaves _hot;
     private readonly LeafLoading _loading;
     private readonly MerkleLeavesOptions _options;
     private readonly TimeProvider _time;
@@ -48,6 +49,7 @@ public sealed class MerkleLeaves
     {
         _recent = new RecentWrites(time, options.RecentWindow, options.RecentMax);
         _unknown = new RehashQueue(_tables);
+        _hot = new HotLeaves(options.HotMax);
         _loading = new LeafLoading(engine, logger);
         (_options, _time) = (options, time);
         _start = time.GetUtcNow().Ticks;
@@ -307,7 +309,7 @@ public sealed class MerkleLeaves
             }
 
             _deferred.Clear();
-            _changes.PutRecords(batch);
+            _hot.PutRecords(_changes, _settled, batch);
             foreach (var (old, leaves) in _cuts.Take(_changes))
             {
                 Replace(old, leaves, batch);
@@ -369,6 +371,11 @@ public sealed class MerkleLeaves
             {
                 Volatile.Write(ref _committed, _filled);
                 _recordWrites.ForEach(static write => write.OnDurable());
+            }
+            else
+            {
+                // The batch may have been the one that was to store a hot leaf as dirty.
+                _hot.Clear();
             }
 
             _changes.Clear();
@@ -484,9 +491,12 @@ public sealed class MerkleLeaves
 
     private void MarkRange(StorageBatch batch, byte[] lower, byte[] upper)
     {
-        // A dropped table is deleted together with its leaves; a dirty mark would recreate one of its leaf records.
-        var isDropped = lower.Length == TableBytes && DeletesLeaves(batch, lower);
-        if (!isDropped && _tables.GetValueOrDefault(TableOf(lower)) is { } index)
+        if (lower.Length == TableBytes && DeletesLeaves(batch, lower))
+        {
+            // A dropped table is deleted together with its leaves, so none of their records may be stored again.
+            _hot.Clear();
+        }
+        else if (_tables.GetValueOrDefault(TableOf(lower)) is { } index)
         {
             foreach (var leaf in index.Covering(lower, upper))
             {

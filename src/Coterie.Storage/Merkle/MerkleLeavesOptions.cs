@@ -11,6 +11,9 @@ public sealed record MerkleLeavesOptions
     /// <summary>The memory for writes to leaves that are being read. A leaf that gets a write beyond that must be read again.</summary>
     public int LaterBytesMax { get; init; } = 3 * 1024 * 1024;
 
+    /// <summary>The most leaves whose sums are not stored with each write, because they are written so often.</summary>
+    public int HotMax { get; init; } = 2_048;
+
     /// <summary>
     /// The limit on the number of leaves of all tables. Above it, leaves become larger instead of more numerous. A leaf takes about 200
     /// bytes of memory, plus its key.

@@ -7,8 +7,8 @@ using Coterie.Storage.Merkle;
 namespace Coterie.Simulator.Checkers;
 
 /// <summary>
-/// Checks the Merkle leaves on the nodes' disks. A clean one must have the hash of its rows. Equal hashes must mean equal rows, on any two
-/// nodes and at any two times of a run.
+/// Checks the nodes' Merkle leaves, on disk and in memory. A clean one must have the hash of its rows. Equal hashes must mean equal rows,
+/// on any two nodes and at any two times of a run.
 /// </summary>
 public sealed class LeafChecker
 {
@@ -36,7 +36,7 @@ public sealed class LeafChecker
             var keys = KeyRange.Of(new StorageId(table));
             foreach (var view in leaves.Survey.From(keys.Lower, int.MaxValue).Where(view => view.LastBatch > since))
             {
-                Wrong ??= WrongIn(node, view.Start, view.End, keys.Upper) is { } wrong
+                Wrong ??= (WrongOnDisk(node, view.Start, view.End, keys.Upper) ?? WrongInMemory(node, view)) is { } wrong
                     ? $"a Merkle leaf of table {table} on n{node.Number} does not match its rows: {wrong}"
                     : null;
             }
@@ -44,7 +44,7 @@ public sealed class LeafChecker
     }
 
     /// <summary>Checks the records from the start up to the end. During a commit, they may differ from memory.</summary>
-    private string? WrongIn(SimulatedNode node, byte[] start, byte[] end, byte[] tableEnd)
+    private string? WrongOnDisk(SimulatedNode node, byte[] start, byte[] end, byte[] tableEnd)
     {
         var store = node.Store!;
         using var records = store.Scan(StorageArea.Trees, start, tableEnd, reverse: false);
@@ -60,6 +60,12 @@ public sealed class LeafChecker
 
         return null;
     }
+
+    /// <summary>A hot leaf has its hash only in memory. During a commit that writes to it, its rows may be ahead of that.</summary>
+    private string? WrongInMemory(SimulatedNode node, in LeafView view) =>
+        view.Record.HasHash && view.LastBatch <= node.Node!.Leaves.CommittedBatch
+            ? Wrongness(node, view.Record, SumOf(node.Store!, view.Start, view.End))
+            : null;
 
     private string? Wrongness(SimulatedNode node, in LeafRecord leaf, in LeafSum rows)
     {

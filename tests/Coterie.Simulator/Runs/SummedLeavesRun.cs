@@ -51,10 +51,16 @@ public sealed record SummedLeavesRun : ClusterRun
         var (odd, version) = (cluster.Nodes[(int)(cluster.Simulation.Seed % (ulong)cluster.Nodes.Count)], 0);
         var other = cluster.Nodes.First(node => node != odd);
         var copies = cluster.Nodes.CountBy(static node => node.Datacenter).Select(static site => $"'{site.Key}': {site.Value}");
+
+        // A write that the network loses would raise a false alarm of its own.
+        cluster.Simulation.Network.ResetChance = 0;
         Ask($"CREATE KEYSPACE s WITH replication = {{'class': 'NetworkTopologyStrategy', {string.Join(", ", copies)}}}");
         Ask("CREATE TABLE s.t (k int PRIMARY KEY, v int) WITH gc_grace_seconds = 60");
         Enumerable.Range(0, Rows).Chunk(100).ToList().ForEach(Write);
         Overwrite(TimeSpan.FromSeconds(20));
+
+        // After a pause, a write stores the sums of the leaves that were hot. They would otherwise be lost in the crash.
+        cluster.Simulation.RunFor(TimeSpan.FromSeconds(20));
         Write([0]);
         cluster.Simulation.RunFor(TimeSpan.FromSeconds(2));
         if (_event == SumEvent.Sweep)

@@ -99,7 +99,7 @@ internal static class SmallLimits
 
             // The shards of all feeds share it, and each needs room for a key.
             Limit.FeedOutbox => node with { FeedOutboxBytes = size * 1024 },
-            Limit.LaterWrites => node with { Leaves = node.Leaves with { LaterBytesMax = bytes } },
+            Limit.LaterWrites => node with { Leaves = node.Leaves with { LaterBytesMax = bytes, HotMax = size - 1 } },
             Limit.RecentKeys => node with { Leaves = node.Leaves with { RecentMax = size } },
             Limit.CoordinatorWindow => node with
             {

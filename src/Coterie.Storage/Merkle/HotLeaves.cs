@@ -1,0 +1,59 @@
+namespace Coterie.Storage.Merkle;
+
+/// <summary>
+/// The summed leaves that are written so often that their sums are kept only in memory. Storing each would cost a tenth of the writes' CPU
+/// time. They are stored as dirty, which is always true, until their writes pause. The owner holds a lock.
+/// </summary>
+/// <param name="max">The most leaves, and so the most that a restart must read for this reason.</param>
+internal sealed class HotLeaves(int max)
+{
+    private readonly List<Leaf> _leaves = [];
+    private long _settled;
+
+    /// <summary>Adds the records of a batch's changes to it, and those of the leaves that are no longer hot.</summary>
+    /// <param name="settled">The last batch that is no longer recent.</param>
+    public void PutRecords(LeafChanges changes, long settled, StorageBatch batch)
+    {
+        if (settled > _settled)
+        {
+            _settled = settled;
+            _leaves.RemoveAll(leaf => TryCool(leaf, batch));
+        }
+
+        foreach (ref readonly var change in changes.All)
+        {
+            var leaf = change.Leaf;
+            if (leaf.IsHot || !(change.Record.HasHash || leaf.Record.HasHash))
+            {
+                // It is stored as dirty already.
+                continue;
+            }
+
+            if (change.Record.State == LeafState.Summed && change.BatchBefore > settled && _leaves.Count < max)
+            {
+                leaf.IsHot = true;
+                _leaves.Add(leaf);
+            }
+
+            (leaf.IsHot ? LeafRecord.Dirty() : change.Record).Put(batch, leaf.Start);
+        }
+    }
+
+    /// <summary>Treats no leaf as hot any more, without storing anything. Each is stored with its next write.</summary>
+    public void Clear()
+    {
+        _leaves.ForEach(static leaf => leaf.IsHot = false);
+        _leaves.Clear();
+    }
+
+    private bool TryCool(Leaf leaf, StorageBatch batch)
+    {
+        leaf.IsHot = leaf.LastBatch > _settled;
+        if (leaf is { IsHot: false, IsInIndex: true })
+        {
+            leaf.Record.Put(batch, leaf.Start);
+        }
+
+        return !leaf.IsHot;
+    }
+}
