@@ -48,6 +48,41 @@ public sealed class ReadPoolTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task A_read_that_hangs_holds_back_no_other_while_all_threads_are_stuck_in_replies()
+    {
+        var later = new Work(static () => { });
+        using var together = new Barrier(Threads);
+        await SideBySideAsync(() =>
+        {
+            var reply = new Completion<bool>();
+            _ = StickAsync(reply);
+            reply.SetResult(true);
+        });
+
+        // These run once the standby threads have taken over.
+        await SideBySideAsync(static () => { });
+        await WarmUpAsync();
+        var hanging = new Work(() => Assert.True(later.Done.Task.Wait(MaxWait / 2)));
+
+        await Task.WhenAll(await InOneTurnAsync([hanging, later]));
+
+        async Task StickAsync(Completion<bool> reply)
+        {
+            await reply.Next();
+            _ = later.Done.Task.Wait(MaxWait);
+        }
+
+        async Task SideBySideAsync(Action then) => await Task.WhenAll(await InOneTurnAsync(
+        [
+            .. Enumerable.Range(0, Threads).Select(_ => new Work(() =>
+            {
+                Assert.True(together.SignalAndWait(MaxWait));
+                then();
+            }) { IsShort = false }),
+        ]));
+    }
+
+    [Fact]
     public async Task Short_reads_do_not_wait_for_long_work_before_them()
     {
         await WarmUpAsync();

@@ -173,9 +173,10 @@ internal sealed class ReadPool : IThreadPoolWorkItem, IAsyncDisposable
                 return false;
             }
 
-            // Nothing can be queued while a slow turn is still ending. This read is then not watched, so no other joins it.
+            // Nothing can be queued while a slow turn is still ending. This read is then not watched, so no other may wait for it.
             if (!EventLoop.TryQueue(this))
             {
+                _pool.NoteBlocked();
                 Read(readsMax: 1);
             }
 
