@@ -32,8 +32,17 @@ public sealed record TreeDescent(IReadOnlyList<TreeReport> Levels, IReadOnlyList
         ? this with { Chosen = [.. Chosen.SkipLast(1), part] }
         : this;
 
-    /// <summary>Goes back one level, or stays at the root.</summary>
-    public TreeDescent Up() => Levels.Count == 1 ? this : new([.. Levels.SkipLast(1)], [.. Chosen.SkipLast(1)]);
+    /// <summary>Goes back one level, or stays at the root. If the level has turned out equal, a later part is chosen.</summary>
+    public TreeDescent Up()
+    {
+        if (Levels.Count == 1)
+        {
+            return this;
+        }
+
+        var above = new TreeDescent([.. Levels.SkipLast(1)], [.. Chosen.SkipLast(1)]);
+        return IsEqual ? above.Choose(FirstDifferent(above.Last, after: above.Chosen[^1])) : above;
+    }
 
     /// <summary>Describes the current level, for display and screen readers.</summary>
     public string Sentence() => Last.Leaf is { } leaf
@@ -83,16 +92,8 @@ public sealed record TreeDescent(IReadOnlyList<TreeReport> Levels, IReadOnlyList
 
     private static string Rows(long count) => ClusterText.Count(count, "row", "rows");
 
-    private static int FirstDifferent(TreeReport level)
-    {
-        for (var i = 0; i < level.Parts.Count; i++)
-        {
-            if (!level.Parts[i].Equal)
-            {
-                return i;
-            }
-        }
-
-        return -1;
-    }
+    /// <summary>The first part after the given one that is known to differ, or else the first that may; -1 if there is none.</summary>
+    private static int FirstDifferent(TreeReport level, int after = -1) => level.Parts.Index()
+        .Where(one => one.Index > after && !one.Item.Equal).OrderBy(static one => IsUnknown(one.Item))
+        .Select(static one => one.Index).FirstOrDefault(-1);
 }

@@ -46,6 +46,19 @@ public sealed class TreeDescentTests
     }
 
     [Fact]
+    public void A_known_difference_goes_first_and_a_false_alarm_leads_on_to_the_next_part()
+    {
+        var report = Trees.Whole(2);
+        var unknown = report.Parts[0] with { Left = report.Left with { Hash = null }, Equal = false };
+        var whole = TreeDescent.Begin(report with { Parts = [unknown, report.Parts[1], report.Parts[2], unknown] });
+
+        Assert.Equal([2], whole.Chosen);
+        Assert.Equal([2], whole.Choose(0).Down(Trees.Whole(-1)).Up().Chosen);
+        Assert.Equal([3], whole.Choose(3).Down(Trees.Whole(-1)).Up().Chosen);
+        Assert.Equal([0], whole.Choose(0).Down(Trees.Whole(1)).Up().Chosen);
+    }
+
+    [Fact]
     public void The_descent_has_a_bounded_depth()
     {
         var descent = TreeDescent.Begin(Trees.Whole(0));
