@@ -10,8 +10,8 @@ using static Coterie.Bench.FixedRateComparison;
 namespace Coterie.Bench;
 
 /// <summary>
-/// Compares with the <see cref="Baseline"/> the loads for which summed Merkle leaves must still be read: those that split leaves, and those
-/// that may give replicas the same write a different number of times. Replicas are compared several times in each turn.
+/// Compares with the <see cref="Baseline"/> the loads for which summed Merkle leaves must still be read: those that split leaves or are swept,
+/// and those that may give replicas the same write a different number of times. Replicas are compared several times in each turn.
 /// </summary>
 internal static class UpkeepCase
 {
@@ -22,10 +22,13 @@ internal static class UpkeepCase
     private const int Devices = 1_000;
     private const int Clients = 10;
 
+    /// <summary>The two turns of the warm-up must last until the first expired rows are swept.</summary>
+    private const int ExpireSecondsMin = 40;
+
     /// <summary>The reading depends on when comparisons run, which has changed the ratio of equal builds by an eighth.</summary>
     private const double CpuBound = 1.2;
 
-    private static readonly string[] Kinds = ["grow", "log", "conditional", "counter", "feed", "race", "read-back"];
+    private static readonly string[] Kinds = ["grow", "log", "expire", "conditional", "counter", "feed", "race", "read-back"];
 
     /// <param name="seconds">The length of a turn.</param>
     /// <param name="kinds">The loads to measure; all if empty.</param>
@@ -42,7 +45,8 @@ internal static class UpkeepCase
             Verdict.AtMost($"CPU time of the load {kind}, against the baseline", ratios.Cpu, CpuBound, aim: 1);
 
             Task<TurnReport> TurnAsync(BenchCluster cluster, LoadOptions load) =>
-                kind == "read-back" ? ReadBackAsync(cluster, seconds) : Task.FromResult(Run(load, Rate, seconds));
+                kind == "read-back" ? ReadBackAsync(cluster, seconds)
+                : Task.FromResult(Run(load, Rate, kind == "expire" ? Math.Max(seconds, ExpireSecondsMin) : seconds));
         }
     }
 
@@ -56,6 +60,10 @@ internal static class UpkeepCase
                 cluster, load with { Rows = Devices },
                 "CREATE TABLE k.log (id bigint, at timeuuid, v blob, PRIMARY KEY (id, at)) WITH default_time_to_live = 86400",
                 "INSERT INTO k.log (id, at, v) VALUES (?, now(), ?)"),
+            "expire" => await FilledAsync(
+                cluster, load with { Rows = Rows / 3 },
+                "CREATE TABLE k.sessions (id bigint PRIMARY KEY, v blob) WITH default_time_to_live = 5 AND gc_grace_seconds = 60",
+                "INSERT INTO k.sessions (id, v) VALUES (?, ?)"),
             "conditional" => load with
             {
                 WriteId = await cluster.PrepareAsync("UPDATE k.load SET value = ? WHERE id = ? IF EXISTS"),
