@@ -6,6 +6,7 @@ using Coterie.Replica.Damage;
 using Coterie.Replica.Deletes;
 using Coterie.Replica.Merkle;
 using Coterie.Replica.RaftGroups;
+using Coterie.Storage.Merkle;
 
 namespace Coterie.Node.Runtime;
 
@@ -131,6 +132,9 @@ internal sealed class AntiEntropy : IAsyncDisposable
         await Sweeps.DisposeAsync();
         await _hasher.DisposeAsync();
         await _builder.DisposeAsync();
+
+        // If the queue is full, the hot leaves are read after the next start.
+        _ = _node.Writer.TryEnqueue(new HotLeavesEnd(_node.Leaves));
     }
 
     private GroupSweepsParts GroupSweepsParts() => new()

@@ -46,6 +46,9 @@ internal sealed class HotLeaves(int max)
         _leaves.Clear();
     }
 
+    /// <summary>Stores no further record of a dropped table.</summary>
+    public void Forget(uint table) => _leaves.RemoveAll(leaf => MerkleLeaves.TableOf(leaf.Start) == table);
+
     private bool TryCool(Leaf leaf, StorageBatch batch)
     {
         leaf.IsHot = leaf.LastBatch > _settled;

@@ -44,6 +44,7 @@ public sealed class MerkleLeaves
     private long _committed;
     private long _filledBefore;
     private long _settled;
+    private bool _hasHotEnded;
 
     public MerkleLeaves(IStorageEngine engine, TimeProvider time, MerkleLeavesOptions options, ILogger<MerkleLeaves> logger)
     {
@@ -125,6 +126,7 @@ public sealed class MerkleLeaves
             {
                 Volatile.Write(ref _settled, _filledBefore);
                 _filledBefore = _filled;
+                _merged.Age();
             }
         }
     }
@@ -239,6 +241,8 @@ public sealed class MerkleLeaves
         }
     }
 
+    internal void EndHot() => _hasHotEnded = true;
+
     internal void Defer(OptimisticWrite write) => _deferred.Add(write);
 
     internal void Defer(LeafRecordsWrite write) => _recordWrites.Add(write);
@@ -309,7 +313,7 @@ public sealed class MerkleLeaves
             }
 
             _deferred.Clear();
-            _hot.PutRecords(_changes, _settled, batch);
+            _hot.PutRecords(_changes, _hasHotEnded ? long.MaxValue : _settled, batch);
             foreach (var (old, leaves) in _cuts.Take(_changes))
             {
                 Replace(old, leaves, batch);
@@ -494,7 +498,7 @@ public sealed class MerkleLeaves
         if (lower.Length == TableBytes && DeletesLeaves(batch, lower))
         {
             // A dropped table is deleted together with its leaves, so none of their records may be stored again.
-            _hot.Clear();
+            _hot.Forget(TableOf(lower));
         }
         else if (_tables.GetValueOrDefault(TableOf(lower)) is { } index)
         {

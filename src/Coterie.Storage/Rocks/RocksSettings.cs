@@ -49,7 +49,7 @@ internal sealed class RocksSettings : IDisposable
         Families[(int)StorageArea.Raft] = FamilyOptions(options.WriteBufferBytes);
         Families[(int)StorageArea.Trees] = FamilyOptions(Math.Min(options.WriteBufferBytes, LocalWriteBufferBytes));
 
-        // Each write stores its leaf's record, and only a start reads them. A memtable that is sorted when it is flushed costs least.
+        // Most writes store their leaf's record, and only a start reads them. A memtable that is sorted when it is flushed costs least.
         rocksdb_options_set_memtable_vector_rep(Families[(int)StorageArea.Trees]);
         rocksdb_options_set_memtable_prefix_bloom_size_ratio(Families[(int)StorageArea.Trees], 0);
         Families[(int)StorageArea.Indexes] = FamilyOptions(options.WriteBufferBytes);

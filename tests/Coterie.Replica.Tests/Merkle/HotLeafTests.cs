@@ -46,6 +46,39 @@ public sealed class HotLeafTests
     }
 
     [Fact]
+    public async Task A_stop_stores_all_sums_even_if_writes_go_on()
+    {
+        await using var replica = await HashedAsync();
+        await OverwriteAsync(replica, Enumerable.Range(0, 200), timestamp: 2);
+        await OverwriteAsync(replica, Enumerable.Range(0, 200), timestamp: 3);
+
+        var end = new HotLeavesEnd(replica.Leaves);
+        await WriteAsync(replica, new Change(batch =>
+        {
+            batch.Merge(StorageArea.Data, Key(7), TestData.Value(4, "new"));
+            Assert.True(replica.Writer.TryEnqueue(end));
+        }));
+        await OverwriteAsync(replica, [8], timestamp: 5);
+
+        var hash = replica.Hash().Hash;
+        await using var again = new TreeFixture(replica.Disk);
+        Assert.Equal((hash, 0), (again.Hash().Hash, again.Counters.RowsRead.Value));
+    }
+
+    [Fact]
+    public async Task A_sum_is_still_stored_if_another_table_was_dropped()
+    {
+        await using var replica = await HashedAsync();
+        await HeatAsync(replica, 7);
+        await WriteAsync(replica, new TableRemoval(Table.Value + 1, replica.Engine.Format));
+
+        replica.Settle();
+        await WriteElsewhereAsync(replica);
+
+        Assert.Equal(0, DirtyOnDisk(replica));
+    }
+
+    [Fact]
     public async Task Leaves_beyond_the_limit_are_stored_with_each_write()
     {
         await using var replica = await HashedAsync(new MerkleLeavesOptions { HotMax = 2 });

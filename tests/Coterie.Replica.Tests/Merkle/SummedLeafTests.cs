@@ -42,9 +42,14 @@ public sealed class SummedLeafTests
         await using var replica = await HashedAsync();
         var before = replica.Hash().Hash;
         await OverwriteAsync(replica, [7, 7], timestamp: 2);
+        replica.Time.Advance(new MerkleLeavesOptions().RecentWindow);
+        replica.Leaves.Tick();
         await OverwriteAsync(replica, [7], timestamp: 2);
-
         Assert.Equal(before + HashOfWrites([7], 2), replica.Hash().Hash);
+
+        replica.Settle();
+        await OverwriteAsync(replica, [7], timestamp: 2);
+        Assert.Equal(before + HashOfWrites([7, 7], 2), replica.Hash().Hash);
     }
 
     [Theory]
