@@ -287,6 +287,76 @@ public sealed class RepairScheduleTests
         Assert.Equal(60_000, ComparedAt(At(0)).Count);
     }
 
+    [Fact]
+    public void A_returning_peer_makes_no_other_peers_target_due()
+    {
+        Update(At(0), Third);
+        _schedule.Ended(Third, true, At(0));
+        _schedule.Returned(First.Peer, At(1));
+        _schedule.ObserveHints(hints: 0, At(30));
+        Assert.Null(Next(At(30)));
+    }
+
+    [Fact]
+    public void The_end_of_one_peers_delay_does_not_end_that_of_another()
+    {
+        var far = Third with { Distance = Neighbours.OtherDatacenter };
+        Update(At(0), far);
+        _schedule.Returned(First.Peer, At(0));
+        _schedule.Returned(far.Peer, At(5));
+        _schedule.Postponed(far, At(5));
+        _schedule.ObserveHints(hints: 0, At(7));
+        Assert.Null(Next(At(7)));
+    }
+
+    [Fact]
+    public void A_remaining_replica_compares_once_with_each_one_that_must_receive_its_rows()
+    {
+        var group = new ReplicaGroup([Node(1), Node(2), Node(3)], First.Group.Ranges) { Leaving = [Node(1)], Step = RingStep.Filling };
+        var target = Of(9, group, 2);
+        Update(At(0), target);
+        Assert.Equal((true, false), (_schedule.ClassOf(target).IsAwaited, _schedule.ClassOf(target).IsCopy));
+
+        _schedule.Exchanged(target);
+        Assert.False(_schedule.ClassOf(target).IsAwaited);
+    }
+
+    [Fact]
+    public void After_its_copy_a_joining_node_compares_with_the_leaving_node_however_far_that_is()
+    {
+        Update(At(0), [.. Joining(peers: [2, 3, 4], leaving: 3).Select(static one => one with { Distance = one.Peer == Node(3) ? 2 : 0 })]);
+        Assert.Equal([Node(2), Node(3)], ComparedAt(At(0)));
+    }
+
+    /// <summary>Each comparison is "near" or "far", and may be "awaited" by a move.</summary>
+    [Theory]
+    [InlineData("near", "near", "table", false)]
+    [InlineData("near", "far", "table", true)]
+    [InlineData("far", "near", "table", true)]
+    [InlineData("near", "near awaited", "table", true)]
+    [InlineData("far", "near", "ranges", false)]
+    [InlineData("near awaited", "near awaited", "ranges", false)]
+    [InlineData("near", "near awaited", "ranges", true)]
+    [InlineData("near", "near awaited", "target", false)]
+    public void Comparisons_of_one_table_run_side_by_side_only_where_they_cannot_conflict(
+        string running, string next, string shared, bool isAdmitted)
+    {
+        var part = new RepairPart("ks", "t1", First.Peer, new ExchangeFigures());
+        _running.Add(new Comparison(First, ClassOf(running), null, part, Task.CompletedTask));
+        var target = shared == "table" ? Target(1, peer: 3) : shared == "ranges" ? Of(1, First.Group, 3) : First;
+
+        Assert.Equal(isAdmitted, _running.Admits(target, ClassOf(next)));
+
+        static TargetClass ClassOf(string kind) => new(First.Peer, kind.EndsWith("awaited", StringComparison.Ordinal) ? 0 : null, false, null)
+        {
+            IsFar = kind == "far",
+        };
+    }
+
+    [Fact]
+    public void Rows_are_copied_from_a_far_peer_if_the_near_one_is_not_being_compared() =>
+        Assert.True(_running.HasRoomFor(new TargetClass(First.Peer, 0, false, null) { IsFar = true, IsCopy = true, HasNearSource = true }));
+
     private static IEnumerable<RepairTarget> JoiningTables(int tables) =>
         from target in Joining(peers: [2, 3, 4], leaving: 3)
         from table in Enumerable.Range(1, tables)

@@ -4,6 +4,7 @@ using Coterie.Cluster.Metadata.View;
 using Coterie.Cluster.Ring;
 using Coterie.Model.Ids;
 using Coterie.Model.Metadata;
+using Coterie.Model.Metadata.Ring;
 using Coterie.Model.Schema;
 using Coterie.Repair.Schedule;
 
@@ -58,6 +59,68 @@ public sealed class RepairTargetTests
         };
         var after = RepairTarget.DrivenBy(self, view.Current, maps).Select(static target => target.Key).ToHashSet(StringComparer.Ordinal);
         Assert.All(before, target => Assert.Equal(target.Table.Name == "b", after.Contains(target.Key)));
+    }
+
+    [Fact]
+    public void New_replicas_drive_their_own_fill_and_only_one_of_them_fetches_rows_from_afar()
+    {
+        var metadata = Moving(1, 2);
+        var driven = Enumerable.Range(1, 4)
+            .SelectMany(number => DrivenBy(number, metadata).Select(target => (Self: Node(number).Id, Target: target))).ToList();
+
+        Assert.All(driven.GroupBy(static one => one.Target.TableRanges), static pairs =>
+        {
+            var relay = Assert.Single(pairs, static one => one.Target.IsRelay);
+            Assert.Equal([Node(1).Id, Node(2).Id], new[] { relay.Self, relay.Target.Peer }.Order());
+            Assert.Equal(
+                [(1, 3), (1, 4), (2, 3), (2, 4), (3, 4)],
+                pairs.Where(static one => !one.Target.IsRelay).Select(static one => (NumberOf(one.Self), NumberOf(one.Target.Peer))));
+        });
+
+        static int NumberOf(NodeId id) => Enumerable.Range(1, 4).Single(number => Node(number).Id == id);
+    }
+
+    [Theory]
+    [InlineData(1, RingStep.Filling, "dc1", true)]
+    [InlineData(2, RingStep.Filling, "dc1", false)]
+    [InlineData(1, RingStep.Joint, "dc1", false)]
+    [InlineData(1, RingStep.Filling, "dc2", false)]
+    [InlineData(4, RingStep.Filling, "dc1", false)]
+    public void A_new_replica_has_a_relay_while_its_data_centre_has_no_copy(int self, RingStep step, string datacenterOfOld, bool hasRelay)
+    {
+        var nodes = Enumerable.Range(1, 4).Select(number => Node(number) with { Datacenter = number == 3 ? datacenterOfOld : "dc2" })
+            .ToDictionary(static node => node.Id);
+        var group = new ReplicaGroup([Node(1).Id, Node(2).Id, Node(3).Id], []) { Step = step };
+        group = group with { Joining = group.Name % 2 == 0 ? [Node(2).Id, Node(1).Id] : [Node(1).Id, Node(2).Id] };
+
+        Assert.Equal(hasRelay ? Node(2).Id : null, new Neighbours(Node(self).Id, nodes).RelayOf(group));
+    }
+
+    [Fact]
+    public void Another_rack_is_farther_than_the_own_and_nearer_than_another_data_centre()
+    {
+        NodeInfo[] nodes = [Node(1), Node(2), Node(3) with { Rack = "rack2" }, Node(4) with { Datacenter = "dc2" }];
+        var neighbours = new Neighbours(nodes[0].Id, nodes.ToDictionary(static node => node.Id));
+        Assert.Equal([0, 0, 1, 2], nodes.Select(node => neighbours.DistanceTo(node.Id)));
+    }
+
+    internal static List<RepairTarget> DrivenBy(int number, ClusterMetadata metadata) =>
+        RepairTarget.DrivenBy(Node(number).Id, metadata, new ReplicaMaps(new View(metadata), "dc1"));
+
+    /// <summary>Nodes 3 and 4 have all rows. The given nodes form a second data centre, and are each to get a copy.</summary>
+    internal static ClusterMetadata Moving(params int[] joining)
+    {
+        var (metadata, numbers) = (Cluster(1, 1), joining.Concat([3, 4]).Order());
+        var nodes = TokenAllocation.Even([.. numbers.Select(Node)])
+            .Select(static node => node.Id == Node(3).Id || node.Id == Node(4).Id ? node : node with { Datacenter = "dc2" }).ToList();
+        var tokens = nodes.ToImmutableSortedDictionary(static node => node.Id, static node => node.Tokens);
+        var copies = new Dictionary<string, int> { ["dc1"] = 2, ["dc2"] = joining.Length }.ToImmutableSortedDictionary(StringComparer.Ordinal);
+        return metadata with
+        {
+            Nodes = nodes.ToImmutableSortedDictionary(static node => node.Id, static node => node.Datacenter == "dc1" ? node : node with { Tokens = [] }),
+            Keyspaces = metadata.Keyspaces.SetItem("ks", metadata.Keyspaces["ks"] with { Replication = new NetworkTopologyStrategy(copies) }),
+            Ring = RingState.AtRest with { Change = new RingChange(RingStep.Filling, tokens, [], RingState.AtRest.Racks) },
+        };
     }
 
     internal static ClusterMetadata Cluster(int nodes, int copies)

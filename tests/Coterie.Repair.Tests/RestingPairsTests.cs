@@ -1,5 +1,7 @@
 using Coterie.Cluster.Ring;
+using Coterie.Model.Deletes;
 using Coterie.Model.Messages;
+using Coterie.Model.Schema;
 using Coterie.Model.Wire;
 using Coterie.Repair.Schedule;
 
@@ -69,6 +71,23 @@ public sealed class RestingPairsTests
         Assert.Equal(Marks, PairMarks.Of(7, mine, theirs));
         Assert.Null(PairMarks.Of(8, mine, theirs));
         Assert.Null(PairMarks.Of(7, mine, null));
+        Assert.Null(PairMarks.Of(7, null, theirs));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void An_idle_pair_rests_for_a_tenth_of_the_shortest_grace_period_or_of_the_time_between_early_sweeps(bool sweepsEarly)
+    {
+        var options = sweepsEarly
+            ? TableOptions.Default with { SweepExpired = ExpirySweep.Early }
+            : TableOptions.Default with { GcGrace = TimeSpan.Zero };
+        var target = _target with { Table = new TableSchema("ks", "a", Guid.Empty, _target.Table.StorageId, [], options) };
+        var tenth = (sweepsEarly ? DeletionRules.EarlyStepOf(options) : DeletionRules.GraceMin) / 10;
+        Exchange(3);
+
+        Assert.True(_pairs.IsAtRest(target, Marks, Now + tenth - TimeSpan.FromSeconds(1)));
+        Assert.False(_pairs.IsAtRest(target, Marks, Now + tenth));
     }
 
     private void Exchange(int times)

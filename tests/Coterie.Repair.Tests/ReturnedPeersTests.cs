@@ -21,6 +21,14 @@ public sealed class ReturnedPeersTests
     }
 
     [Fact]
+    public void The_first_hints_get_time_to_arrive()
+    {
+        _peers.Returned(Far.Peer, TimeSpan.FromSeconds(100));
+        _peers.Observe(hints: 0, TimeSpan.FromSeconds(101));
+        Assert.True(_peers.Delays(Far));
+    }
+
+    [Fact]
     public void Endless_hints_over_a_flapping_link_delay_repair_for_ten_minutes_at_most()
     {
         for (var minute = 0; minute <= 10; minute++)

@@ -4,8 +4,10 @@ using System.Text;
 using Coterie.Model;
 using Coterie.Model.Ids;
 using Coterie.Model.Keys;
+using Coterie.Model.Messages;
 using Coterie.Model.Rows;
 using Coterie.Model.Time;
+using Coterie.Model.Wire;
 
 namespace Coterie.Repair.Tests;
 
@@ -29,6 +31,16 @@ internal static class TestRows
         DataKey.WritePartition(table, Partitioner.TokenOf(partitionKey), partitionKey, destination);
         destination.Write([(byte)EntryKind.Row]);
         return destination.WrittenSpan.ToArray();
+    }
+
+    /// <summary>Builds the answer to a scan, with an empty row for each key.</summary>
+    public static byte[] Page(IEnumerable<byte[]> keys, byte[]? next = null)
+    {
+        var (page, all) = (new ArrayBufferWriter<byte>(), keys.ToList());
+        page.WriteBlock(next ?? []);
+        page.WriteInt64(all.Count);
+        all.ForEach(key => EntryList.Write(page, key, []));
+        return page.WrittenSpan.ToArray();
     }
 
     /// <param name="column">Values written to different columns merge into one row.</param>

@@ -20,10 +20,17 @@ public sealed class TokenLanesTests
         var parts = TokenLanes.Of([.. ranges], lanes);
 
         Assert.InRange(parts.Count, 1, lanes);
+        Assert.All(parts, static part => Assert.NotEmpty(part));
         Assert.Equal(ranges, Joined(parts.SelectMany(static part => part)));
         var widest = parts.Max(static part => part.Sum(WidthOf));
         Assert.InRange(widest, 1, (ranges.Sum(WidthOf) / lanes) + 1);
     }
+
+    [Fact]
+    public void The_rest_from_a_token_on_includes_that_token_and_no_other_that_the_ranges_lack() =>
+        Assert.Equal([Span(14, 20), Span(30, 40)], TokenLanes.From([Span(0, 5), Span(10, 20), Span(30, 40)], new Token(15)));
+
+    private static TokenSpan Span(long start, long end) => new(new Token(start), new Token(end));
 
     private static decimal WidthOf(TokenSpan span) => (decimal)span.End.Value - span.Start.Value;
 

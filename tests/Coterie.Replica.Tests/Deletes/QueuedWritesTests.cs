@@ -154,6 +154,11 @@ public sealed class QueuedWritesTests
         _replica.Time.Advance(TimeSpan.FromMilliseconds(CopyLeases.Milliseconds));
         Assert.Equal((true, false), (Takes(Third), Takes(Second)));
 
+        // Restored rows are no copy, and no repair.
+        var (restored, repaired) = (Repair(Now, bytes: CopyLeases.PageBytesMin), _counters.RowsRepaired.Value);
+        handler.Handle(new Request(Second, Verb.RestoreRows, [.. restored[..8], .. restored[16..]], long.MaxValue, new ReplyTo(_replica, 99)));
+        Assert.Equal((ReplyStatus.Ok, repaired), (_replica.LastReply, _counters.RowsRepaired.Value));
+
         bool Takes(Model.Ids.NodeId sender, int bytes = CopyLeases.PageBytesMin)
         {
             var page = Repair(Before, _replica.Horizons.Index.IncarnationOf(Table, Partitioner.TokenOf(Key("a"))), bytes);

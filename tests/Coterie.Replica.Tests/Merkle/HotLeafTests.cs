@@ -79,6 +79,17 @@ public sealed class HotLeafTests
     }
 
     [Fact]
+    public async Task A_leaf_counts_once_towards_the_limit()
+    {
+        await using var replica = await HashedAsync(new MerkleLeavesOptions { HotMax = 2 });
+        await HeatAsync(replica, 7);
+        await OverwriteAsync(replica, [7], timestamp: 4);
+        await HeatAsync(replica, Enumerable.Range(0, Rows).First(id => LeafOf(replica, id).Leaf != LeafOf(replica, 7).Leaf));
+
+        Assert.Equal(2, DirtyOnDisk(replica));
+    }
+
+    [Fact]
     public async Task Leaves_beyond_the_limit_are_stored_with_each_write()
     {
         await using var replica = await HashedAsync(new MerkleLeavesOptions { HotMax = 2 });

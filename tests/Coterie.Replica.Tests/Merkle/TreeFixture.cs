@@ -95,7 +95,7 @@ internal sealed class TreeFixture : IMetadataView, IAsyncDisposable
 
     public LeafHasher Hasher { get; }
 
-    public IStorageWriter Writer => _writer;
+    public StorageWriter Writer => _writer;
 
     public Horizons Horizons => _horizons;
 
@@ -170,6 +170,8 @@ internal sealed class TreeFixture : IMetadataView, IAsyncDisposable
     }
 
     public void SetFormatLevel(FormatLevel level) => Current = Current with { FormatLevel = level };
+
+    public void ResetFloors(Epoch epoch) => Current = Current with { FloorReset = new(epoch, default) };
 
     public RangeHash Hash(KeyRange? range = null) => Hashes(Verb.TreeHash, range).Hashes[0];
 

@@ -1,4 +1,5 @@
 using Coterie.Model.Keys;
+using Coterie.Model.Metadata.Ring;
 using Coterie.Model.Metadata.Losses;
 using Coterie.Simulator.Client;
 using Coterie.Simulator.Cluster;
@@ -231,6 +232,21 @@ public sealed class DamagedStoreTests
         var stored = script.Cluster.Nodes.SelectMany(static one => KeysIn(one, StorageArea.Data)).CountBy(Convert.ToHexString).ToList();
         Assert.Equal(4 * RowCount, stored.Count(static row => row.Value >= 2));
     });
+
+    /// <summary>0.13.0 cannot be told to get the unreadable rows elsewhere.</summary>
+    [Fact]
+    public void Below_format_level_13_no_range_moves_away_from_a_damaged_store() =>
+        Run(Unrepaired with { Nodes = 4, Program = new(12) }, 3, Leaderless, static script =>
+        {
+            script.CreateTable("single", copies: 1, Leaderless);
+            var node = script.Cluster.Nodes[0];
+            node.Damage(StorageArea.Data, KeyRange.Of(script.Cluster.Newest.Table("r", "t")!.StorageId));
+            node.BadBlock!.Find();
+            script.Cluster.Leave(node);
+            script.Wait(90);
+
+            Assert.Equal(RingStep.Filling, script.Cluster.Newest.Ring.Change?.Step);
+        });
 
     private static List<byte[]> KeysIn(SimulatedNode node, StorageArea area)
     {
