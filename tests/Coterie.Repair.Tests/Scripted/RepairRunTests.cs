@@ -109,6 +109,19 @@ public sealed class RepairRunTests
     }
 
     [Fact]
+    public void A_comparison_that_was_too_soon_for_a_move_is_repeated_within_seconds()
+    {
+        _cluster = new(RepairTargetTests.Moving(1));
+        _cluster.Answer = static sent => sent.Verb == Verb.TreeBegin ? Complete with { IsTooSoon = true } : null;
+        var service = Service();
+        _cluster.Run(20, () => service.Start(_cluster.Time, static error => Assert.Fail(error.ToString())));
+        var before = _counters.Exchanges;
+
+        _cluster.Run(3);
+        Assert.True(_counters.Exchanges > before);
+    }
+
+    [Fact]
     public void No_background_comparison_begins_beside_that_of_a_run()
     {
         _cluster.Delay = static sent => TimeSpan.FromSeconds(sent.Verb == Verb.TreeHash ? 20 : 0);

@@ -110,11 +110,11 @@ public sealed class LeafFaultTests
     {
         await using var replica = await HashedAsync(rows: 10);
         replica.Disk.FailNextSync = true;
-        await (isWriterStopped ? replica.Writer.StopAsync() : WriteAsync(replica, new Change(static batch => batch.Put(StorageArea.Hints, [1], [1]))));
+        await (isWriterStopped ? replica.Writer.StopAsync() : Task.CompletedTask);
         replica.Truncate();
 
         var turns = 0;
-        await replica.KeepUntilAsync(() => ++turns > 1_000).WaitAsync(MaxWait);
+        await replica.KeepUntilAsync(() => isWriterStopped ? ++turns > 1_000 : !replica.Disk.FailNextSync).WaitAsync(MaxWait);
 
         Assert.Equal([Table.Value], replica.Leaves.Survey.Tables());
     }

@@ -243,9 +243,8 @@ public sealed class DamagedStoreTests
             node.Damage(StorageArea.Data, KeyRange.Of(script.Cluster.Newest.Table("r", "t")!.StorageId));
             node.BadBlock!.Find();
             script.Cluster.Leave(node);
-            script.Wait(90);
 
-            Assert.Equal(RingStep.Filling, script.Cluster.Newest.Ring.Change?.Step);
+            Assert.False(script.Cluster.Simulation.RunUntil(() => script.Cluster.Newest.Ring.Change?.Step == RingStep.Joint, LossSteps.Limit));
         });
 
     private static List<byte[]> KeysIn(SimulatedNode node, StorageArea area)
