@@ -10,8 +10,8 @@ using static Coterie.Bench.FixedRateComparison;
 namespace Coterie.Bench;
 
 /// <summary>
-/// Compares with the <see cref="Baseline"/> the loads for which summed Merkle leaves must still be read: those that split leaves or are swept,
-/// and those that may give replicas the same write a different number of times. Replicas are compared several times in each turn.
+/// Compares with the <see cref="Baseline"/> the loads for which summed Merkle leaves must still be read: those that split leaves or are
+/// swept, and those that may give replicas the same write a different number of times. Replicas are compared several times in each turn.
 /// </summary>
 internal static class UpkeepCase
 {

@@ -347,7 +347,8 @@ public sealed class RepairScheduleTests
 
         Assert.Equal(isAdmitted, _running.Admits(target, ClassOf(next)));
 
-        static TargetClass ClassOf(string kind) => new(First.Peer, kind.EndsWith("awaited", StringComparison.Ordinal) ? 0 : null, false, null)
+        static TargetClass ClassOf(string kind) =>
+            new(First.Peer, kind.EndsWith("awaited", StringComparison.Ordinal) ? 0 : null, false, null)
         {
             IsFar = kind == "far",
         };

@@ -114,11 +114,14 @@ public sealed class RepairTargetTests
         var nodes = TokenAllocation.Even([.. numbers.Select(Node)])
             .Select(static node => node.Id == Node(3).Id || node.Id == Node(4).Id ? node : node with { Datacenter = "dc2" }).ToList();
         var tokens = nodes.ToImmutableSortedDictionary(static node => node.Id, static node => node.Tokens);
-        var copies = new Dictionary<string, int> { ["dc1"] = 2, ["dc2"] = joining.Length }.ToImmutableSortedDictionary(StringComparer.Ordinal);
+        var copies =
+            new Dictionary<string, int> { ["dc1"] = 2, ["dc2"] = joining.Length }.ToImmutableSortedDictionary(StringComparer.Ordinal);
         return metadata with
         {
-            Nodes = nodes.ToImmutableSortedDictionary(static node => node.Id, static node => node.Datacenter == "dc1" ? node : node with { Tokens = [] }),
-            Keyspaces = metadata.Keyspaces.SetItem("ks", metadata.Keyspaces["ks"] with { Replication = new NetworkTopologyStrategy(copies) }),
+            Nodes = nodes.ToImmutableSortedDictionary(
+                static node => node.Id, static node => node.Datacenter == "dc1" ? node : node with { Tokens = [] }),
+            Keyspaces =
+                metadata.Keyspaces.SetItem("ks", metadata.Keyspaces["ks"] with { Replication = new NetworkTopologyStrategy(copies) }),
             Ring = RingState.AtRest with { Change = new RingChange(RingStep.Filling, tokens, [], RingState.AtRest.Racks) },
         };
     }

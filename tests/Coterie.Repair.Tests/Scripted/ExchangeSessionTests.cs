@@ -62,7 +62,8 @@ public sealed class ExchangeSessionTests
     [Fact]
     public void An_exchange_that_is_no_longer_needed_stops_after_its_step()
     {
-        var pace = new Pace(_cluster.Time, new ExchangeFigures(), rowsPerSecond: null, isNeeded: static () => false, CancellationToken.None);
+        var pace = new Pace(
+            _cluster.Time, new ExchangeFigures(), rowsPerSecond: null, isNeeded: static () => false, CancellationToken.None);
         Assert.Throws<ExchangeFailedException>(() => _cluster.Finish(pace.WaitAsync));
     }
 

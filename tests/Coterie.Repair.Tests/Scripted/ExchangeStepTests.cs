@@ -46,7 +46,8 @@ public sealed class ExchangeStepTests
     [Fact]
     public void A_range_that_is_asked_for_alone_shares_its_request_with_no_later_one()
     {
-        _cluster.Answer = static sent => sent.Hashes(range => sent.Ranges.Count > 1 && StartOf(range) / Width == 63 ? default : Known(1, 1));
+        _cluster.Answer = static sent =>
+            sent.Hashes(range => sent.Ranges.Count > 1 && StartOf(range) / Width == 63 ? default : Known(1, 1));
         Compare(ranges: 65);
         Assert.Equal([64, 1, 1], RangesAsked);
     }
@@ -131,7 +132,8 @@ public sealed class ExchangeStepTests
     [Fact]
     public void One_request_has_a_limited_number_of_rows_read_anew()
     {
-        _cluster.Answer = static sent => sent.Verb == Verb.TreeHash ? sent.Hashes(_ => Different(sent, 1_024) with { IsSummed = true }) : null;
+        _cluster.Answer = static sent =>
+            sent.Verb == Verb.TreeHash ? sent.Hashes(_ => Different(sent, 1_024) with { IsSummed = true }) : null;
         Compare(ranges: 64);
         Assert.Equal([32, 32], _cluster.Of(Verb.TreeRehash, Peer).Select(static sent => sent.Ranges.Count));
     }

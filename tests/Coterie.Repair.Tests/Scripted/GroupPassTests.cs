@@ -178,8 +178,8 @@ public sealed class GroupPassTests
         return new PageDigest(hash, LiveRows: 1, cost, end);
     }
 
-    private MemberTally Pass(int? rowsPerSecond = null, bool isDry = false, ImmutableArray<NodeId>? refilled = null) => _cluster.Finish(() =>
-        new GroupPass(_cluster.Context, Group, new FifoAsyncLock(), CancellationToken.None)
+    private MemberTally Pass(int? rowsPerSecond = null, bool isDry = false, ImmutableArray<NodeId>? refilled = null) =>
+        _cluster.Finish(() => new GroupPass(_cluster.Context, Group, new FifoAsyncLock(), CancellationToken.None)
         {
             RowsPerSecond = rowsPerSecond,
             IsDry = isDry,

@@ -29,14 +29,16 @@ public sealed class InspectionStepTests
     [InlineData(false)]
     public void Large_parts_that_differ_are_unknown_if_either_side_is_summed(bool isPeerSummed)
     {
-        _cluster.Answer = sent => sent.Hashes(_ => Known(sent.IsToPeer ? 2u : 1u, 100_000) with { IsSummed = sent.IsToPeer == isPeerSummed });
+        _cluster.Answer = sent =>
+            sent.Hashes(_ => Known(sent.IsToPeer ? 2u : 1u, 100_000) with { IsSummed = sent.IsToPeer == isPeerSummed });
         Assert.All(Look(Keys(0, 20), shared: 2).Parts, static part => Assert.False(part.Left.IsKnown || part.Right.IsKnown));
     }
 
     [Fact]
     public void A_leaf_with_too_many_rows_for_one_answer_is_shown_as_two_parts()
     {
-        _cluster.Answer = static sent => sent is { Verb: Verb.RowDigests, IsToPeer: true } ? new RowSummaries(Keys(2, 3).Lower, [], 0) : null;
+        _cluster.Answer = static sent =>
+            sent is { Verb: Verb.RowDigests, IsToPeer: true } ? new RowSummaries(Keys(2, 3).Lower, [], 0) : null;
         var look = Look(Keys(0, 5), shared: 1);
         Assert.Equal((2, null), (look.Parts.Count, look.Leaf));
     }

@@ -180,7 +180,8 @@ public sealed class RepairRunTests
         var metadata = RepairTargetTests.Cluster(2, 2);
         var (keyspace, usual) = (metadata.Keyspaces["ks"], metadata.Table("ks", "b")!);
         var early = new TableSchema("ks", "a", Guid.Empty, new(1), [], TableOptions.Default with { SweepExpired = ExpirySweep.Early });
-        _cluster = new(metadata with { Keyspaces = metadata.Keyspaces.SetItem("ks", keyspace with { Tables = keyspace.Tables.SetItem("a", early) }) });
+        keyspace = keyspace with { Tables = keyspace.Tables.SetItem("a", early) };
+        _cluster = new(metadata with { Keyspaces = metadata.Keyspaces.SetItem("ks", keyspace) });
         _cluster.Answer = static _ => new byte[] { 0x7F, 0, 0, 0, 0, 0, 0, 0 };
         var watch = new BacklogWatch(_cluster.Context, TimeSpan.FromSeconds(1));
         _cluster.Run(40, () => watch.Start(_cluster.Time, static error => Assert.Fail(error.ToString())));

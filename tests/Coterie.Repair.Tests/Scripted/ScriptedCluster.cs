@@ -127,8 +127,8 @@ internal sealed class ScriptedCluster(ClusterMetadata metadata) : Synchronizatio
 
     bool ILogger.IsEnabled(LogLevel logLevel) => logLevel > LogLevel.Debug;
 
-    void ILogger.Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
-        => LoggedEvents.Add(eventId.Id);
+    void ILogger.Log<T>(LogLevel logLevel, EventId eventId, T state, Exception? exception, Func<T, Exception?, string> formatter) =>
+        LoggedEvents.Add(eventId.Id);
 
     private static object Usual(Sent sent) => sent.Verb switch
     {

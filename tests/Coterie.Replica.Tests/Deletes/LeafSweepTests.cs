@@ -67,6 +67,22 @@ public sealed class LeafSweepTests : IAsyncLifetime, IStorageWriter
     }
 
     [Fact]
+    public async Task A_sweep_of_a_part_of_a_summed_leaf_does_not_give_it_the_hash_of_that_part()
+    {
+        await FillAsync(static _ => false);
+        var leaf = LeafSteps.LeafOf(_replica, 7);
+        var keys = Enumerable.Range(0, Rows).Select(static id => TreeFixture.Key(id))
+            .Where(key => new KeyRange(leaf.Start, leaf.End).Contains(key))
+            .Order(ByteOrder.Instance).ToList();
+        await LeafSteps.WriteAsync(_replica, new LeafSteps.Change(batch => batch.Merge(StorageArea.Data, keys[0], Tombstone(6, Old))));
+
+        Assert.True(await SweepAsync(new FixedRule(Horizon), new KeyRange(leaf.Start, keys[^1])));
+
+        Assert.Equal(Rows - 1, Keys().Count);
+        LeafSteps.AssertHashIsTrue(_replica);
+    }
+
+    [Fact]
     public async Task A_write_between_the_sweeps_read_and_its_removal_survives()
     {
         await FillAsync(IsOld);
@@ -161,8 +177,9 @@ public sealed class LeafSweepTests : IAsyncLifetime, IStorageWriter
 
     private Task CleanAsync() => _replica.KeepUntilAsync(() => _replica.Leaves.Survey.Describe(TreeFixture.Table.Value).Dirty == 0);
 
-    private Task<bool> SweepAsync(SweepRule rule) =>
-        new LeafSweep(new Sweeper(_replica.Engine, this, _replica.Leaves, _replica.Horizons), _replica.Leaves, _counters).SweepAsync(rule, TreeFixture.Whole, CancellationToken.None);
+    private Task<bool> SweepAsync(SweepRule rule, KeyRange? range = null) =>
+        new LeafSweep(new Sweeper(_replica.Engine, this, _replica.Leaves, _replica.Horizons), _replica.Leaves, _counters)
+            .SweepAsync(rule, range ?? TreeFixture.Whole, CancellationToken.None);
 
     private List<string> Keys()
     {

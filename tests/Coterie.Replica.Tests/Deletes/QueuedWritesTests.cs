@@ -156,7 +156,8 @@ public sealed class QueuedWritesTests
 
         // Restored rows are no copy, and no repair.
         var (restored, repaired) = (Repair(Now, bytes: CopyLeases.PageBytesMin), _counters.RowsRepaired.Value);
-        handler.Handle(new Request(Second, Verb.RestoreRows, [.. restored[..8], .. restored[16..]], long.MaxValue, new ReplyTo(_replica, 99)));
+        handler.Handle(
+            new Request(Second, Verb.RestoreRows, [.. restored[..8], .. restored[16..]], long.MaxValue, new ReplyTo(_replica, 99)));
         Assert.Equal((ReplyStatus.Ok, repaired), (_replica.LastReply, _counters.RowsRepaired.Value));
 
         bool Takes(Model.Ids.NodeId sender, int bytes = CopyLeases.PageBytesMin)

@@ -138,13 +138,15 @@ public sealed class LeafFaultTests
     public async Task The_verification_corrects_a_leaf_that_does_not_know_its_oldest_tombstone()
     {
         await using var replica = new TreeFixture();
-        await WriteAsync(replica, new Change(static batch => batch.Merge(StorageArea.Data, Key(1), TestData.Tombstone(5, new CreationTime(1)))));
+        await WriteAsync(
+            replica, new Change(static batch => batch.Merge(StorageArea.Data, Key(1), TestData.Tombstone(5, new CreationTime(1)))));
         await CleanAsync(replica);
         var oldest = LeafOf(replica, 1).Sum.OldestPurgeable;
         Assert.True(replica.Leaves.TryBeginAgeScan(LeafOf(replica, 1)));
         replica.Leaves.EndAgeScan(LeafOf(replica, 1).Leaf, long.MaxValue);
 
-        await replica.KeepUntilAsync(() => LeafOf(replica, 1).Sum.OldestPurgeable == oldest, new TreeOptions { CleanPassMin = TimeSpan.Zero });
+        await replica.KeepUntilAsync(
+            () => LeafOf(replica, 1).Sum.OldestPurgeable == oldest, new TreeOptions { CleanPassMin = TimeSpan.Zero });
     }
 
     [Fact]

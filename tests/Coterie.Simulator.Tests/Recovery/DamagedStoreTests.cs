@@ -244,7 +244,8 @@ public sealed class DamagedStoreTests
             node.BadBlock!.Find();
             script.Cluster.Leave(node);
 
-            Assert.False(script.Cluster.Simulation.RunUntil(() => script.Cluster.Newest.Ring.Change?.Step == RingStep.Joint, LossSteps.Limit));
+            Assert.False(
+                script.Cluster.Simulation.RunUntil(() => script.Cluster.Newest.Ring.Change?.Step == RingStep.Joint, LossSteps.Limit));
         });
 
     private static List<byte[]> KeysIn(SimulatedNode node, StorageArea area)

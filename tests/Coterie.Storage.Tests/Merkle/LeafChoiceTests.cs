@@ -39,7 +39,8 @@ public sealed class LeafChoiceTests
         Rotate();
         Assert.Empty(_store.Leaves.TakeDirty(long.MaxValue));
 
-        await WriteAsync(static batch => Enumerable.Range(0, 2_048).ToList().ForEach(number => batch.Merge(StorageArea.Data, Key(number), [1])));
+        await WriteAsync(
+            static batch => Enumerable.Range(0, 2_048).ToList().ForEach(number => batch.Merge(StorageArea.Data, Key(number), [1])));
         Assert.Single(_store.Leaves.TakeDirty(long.MaxValue));
     }
 
@@ -125,7 +126,8 @@ public sealed class LeafChoiceTests
     /// <summary>Writes 50 rows, and hashes them as leaves that start at these.</summary>
     private async Task FillAsync(params int[] cuts)
     {
-        await WriteAsync(static batch => Enumerable.Range(0, 50).ToList().ForEach(number => batch.Merge(StorageArea.Data, Key(number), [1])));
+        await WriteAsync(
+            static batch => Enumerable.Range(0, 50).ToList().ForEach(number => batch.Merge(StorageArea.Data, Key(number), [1])));
         Assert.True(await _store.CleanAsync(await _store.ReadAsync(FirstView(), cuts)));
     }
 
