@@ -1,4 +1,5 @@
 using Coterie.Contracts;
+using Coterie.Storage.Rocks;
 
 namespace Coterie.Storage.Tests;
 
@@ -32,5 +33,36 @@ public sealed class DamagedPropertiesTests
         }
 
         await store.RefusedAsync(file);
+    }
+
+    /// <summary>After a compaction has met the damage, RocksDB refuses the scrub's checkpoint with the same error.</summary>
+    [Fact]
+    public async Task The_scrub_names_the_table_file_although_it_can_make_no_checkpoint()
+    {
+        await using var store = new TemporaryStore();
+        for (byte key = 0; key < 8; key++)
+        {
+            await using var engine = TemporaryStore.Open(store.Options, ByteSetJoin.Merge);
+            await PutAsync(engine, key);
+        }
+
+        // A start with so few open files leaves the oldest table file unread.
+        var file = Directory.GetFiles(store.Path, "*.sst").Order().First(static one => File.ReadAllBytes(one).IndexOf("nametrees"u8) >= 0);
+        var bytes = await File.ReadAllBytesAsync(file, TestContext.Current.CancellationToken);
+        bytes[bytes.AsSpan().IndexOf("nametrees"u8) - 1] ^= 2;
+        await File.WriteAllBytesAsync(file, bytes, TestContext.Current.CancellationToken);
+        await using var again = TemporaryStore.Open(store.Options with { OpenFilesMax = 20 }, ByteSetJoin.Merge);
+        await PutAsync(again, 0);
+        _ = await Record.ExceptionAsync(() => again.CompactAsync(TimeSpan.Zero));
+
+        var damage = Assert.Throws<StorageCorruptException>(() => again.Scrub(long.MaxValue, TestContext.Current.CancellationToken));
+        Assert.Equal($"Corruption: properties unsorted in {file}", damage.Message);
+    }
+
+    private static ValueTask PutAsync(RocksEngine engine, byte key)
+    {
+        var batch = new StorageBatch();
+        batch.Put(StorageArea.Trees, [key], "v"u8);
+        return engine.CommitAsync(batch);
     }
 }

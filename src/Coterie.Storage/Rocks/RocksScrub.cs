@@ -113,7 +113,8 @@ internal sealed unsafe class RocksScrub : IDisposable
     {
         if (status is not null)
         {
-            status = TableFileSearch.WithFile(status, _directory);
+            // The checkpoint has no files if RocksDB refused it because a compaction had met the damage.
+            status = TableFileSearch.WithFile(status, _store);
             throw status.Contains(".sst", StringComparison.Ordinal)
                 ? RocksErrors.OfRead(status.Replace(_directory, _store, StringComparison.Ordinal))
                 : new StorageFailedException(status);
