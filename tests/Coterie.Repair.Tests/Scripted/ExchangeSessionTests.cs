@@ -9,7 +9,10 @@ using static Coterie.Repair.Tests.Scripted.ScriptedCluster;
 
 namespace Coterie.Repair.Tests.Scripted;
 
-/// <summary>What the two replicas say at the start decides whether an exchange runs, and whether it counts.</summary>
+/// <summary>
+/// The replicas' replies to the first request of a repair exchange decide whether rows are compared, and whether the exchange is recorded
+/// as complete, which allows tombstones to be purged.
+/// </summary>
 public sealed class ExchangeSessionTests
 {
     private static readonly ReplicaGroup Three = new([Self, Peer, Node(3)], [new TokenSpan(Token.Minimum, new Token(long.MaxValue))]);

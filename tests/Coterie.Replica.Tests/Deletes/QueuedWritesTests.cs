@@ -154,7 +154,7 @@ public sealed class QueuedWritesTests
         _replica.Time.Advance(TimeSpan.FromMilliseconds(CopyLeases.Milliseconds));
         Assert.Equal((true, false), (Takes(Third), Takes(Second)));
 
-        // Restored rows are no copy, and no repair.
+        // Rows from a backup need no copy lease, and are not counted as repaired.
         var (restored, repaired) = (Repair(Now, bytes: CopyLeases.PageBytesMin), _counters.RowsRepaired.Value);
         handler.Handle(
             new Request(Second, Verb.RestoreRows, [.. restored[..8], .. restored[16..]], long.MaxValue, new ReplyTo(_replica, 99)));

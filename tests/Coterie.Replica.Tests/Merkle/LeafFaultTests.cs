@@ -166,7 +166,10 @@ public sealed class LeafFaultTests
         Assert.Equal((LeafState.Summed, 0), (LeafOf(replica, starting).State, Described(replica).Dirty));
     }
 
-    /// <summary>Such an entry is local to a replica, so a boundary there would be too. Each write of it must still stop a sweep.</summary>
+    /// <summary>
+    /// Other replicas may lack such an entry, and would then have different leaf boundaries. Each write of it must still invalidate a sweep
+    /// that has already read the leaf.
+    /// </summary>
     [Fact]
     public async Task An_entry_without_content_starts_no_leaf()
     {

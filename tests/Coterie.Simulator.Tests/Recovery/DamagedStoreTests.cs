@@ -233,7 +233,7 @@ public sealed class DamagedStoreTests
         Assert.Equal(4 * RowCount, stored.Count(static row => row.Value >= 2));
     });
 
-    /// <summary>0.13.0 cannot be told to get the unreadable rows elsewhere.</summary>
+    /// <summary>Version 0.13.0 lacks the flag that makes a new replica fetch the unreadable rows from the other replicas.</summary>
     [Fact]
     public void Below_format_level_13_no_range_moves_away_from_a_damaged_store() =>
         Run(Unrepaired with { Nodes = 4, Program = new(12) }, 3, Leaderless, static script =>
