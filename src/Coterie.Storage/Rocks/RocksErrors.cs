@@ -19,7 +19,11 @@ internal static class RocksErrors
     /// <remarks>"No space" from a sync is fatal too: after a failed fsync, the disk's contents are unknown.</remarks>
     internal static Exception OfCommit(string status) => IsStall(status) || IsFull(status)
         ? new StorageFullException(status)
-        : new StorageFailedException(status, IsDamage(status) ? new StorageCorruptException(status) : null);
+        : Fatal(status);
+
+    /// <summary>The exception after which nothing is written. If damage caused it, that is its inner exception.</summary>
+    internal static StorageFailedException Fatal(string status) =>
+        new(status, IsDamage(status) ? new StorageCorruptException(status) : null);
 
     internal static Exception OfRead(string status) => IsDamage(status)
         ? new StorageCorruptException(status)

@@ -57,7 +57,7 @@ internal sealed class RocksWriter(
     {
         if (_failure is not null)
         {
-            return new StorageFailedException(_failure.Message, _failure);
+            return new StorageFailedException(_failure.Message, _failure.InnerException);
         }
 
         if (batch is { Count: 0, IsSynced: true })
@@ -122,7 +122,7 @@ internal sealed class RocksWriter(
         Fill(batch, rows: true, others: false);
         var status = WriteThroughStalls(_syncedWrite, TimeSpan.MaxValue);
         rocksdb_writebatch_clear(_writeBatch);
-        return _failure = status is null ? null : new StorageFailedException(status);
+        return _failure = status is null ? null : RocksErrors.Fatal(status);
     }
 
     // Syncs the log without writing a record, so it needs no space. Seal appends the proof of this sync at the next idle time.
