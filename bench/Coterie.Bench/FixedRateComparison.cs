@@ -9,6 +9,7 @@ namespace Coterie.Bench;
 /// </summary>
 internal sealed class FixedRateComparison : IAsyncDisposable
 {
+    private const int Connections = 3;
     private const double BlockBytes = 4_096;
 
     // The warm-up has a high rate, so that code which runs once for each request or batch is compiled sooner. It ends when the
@@ -109,10 +110,13 @@ internal sealed class FixedRateComparison : IAsyncDisposable
         }
     }
 
-    /// <param name="rate">The requests in a second; null for as many as the nodes answer, with 384 in flight.</param>
+    /// <summary>The load with enough requests in flight to keep the nodes busy.</summary>
+    public static LoadOptions AtFullLoad(LoadOptions load) => load with { Connections = Connections, InFlight = 128 };
+
+    /// <param name="rate">The requests in a second; null for as many as the nodes answer.</param>
     public static TurnReport Run(LoadOptions load, int? rate, int seconds)
     {
-        load = load with { Connections = 3, InFlight = rate is null ? 128 : load.InFlight };
+        load = rate is null ? AtFullLoad(load) : load with { Connections = Connections };
         return TurnReport.Of(new LoadLoop(load with { Rate = rate, Duration = TimeSpan.FromSeconds(seconds) }).Run(CancellationToken.None));
     }
 

@@ -58,7 +58,7 @@ internal static class ScatteredCase
     /// </summary>
     private static async Task<TurnReport> WriteAsync(BenchCluster cluster, LoadOptions load)
     {
-        var report = new LoadLoop(load with { Connections = 3, InFlight = 128 }).Send(WritesOfTurn, CancellationToken.None);
+        var report = new LoadLoop(FixedRateComparison.AtFullLoad(load)).Send(WritesOfTurn, CancellationToken.None);
         await cluster.RepairAsync();
         await FixedRateComparison.SettleAsync(cluster);
         return TurnReport.Of(report);

@@ -9,11 +9,13 @@ internal sealed class HotLeaves(int max)
 {
     private readonly List<Leaf> _leaves = [];
     private long _settled;
+    private bool _hasEnded;
 
     /// <summary>Adds the records of a batch's changes to it, and those of the leaves that are no longer hot.</summary>
     /// <param name="settled">The last batch that is no longer recent.</param>
     public void PutRecords(LeafChanges changes, long settled, StorageBatch batch)
     {
+        settled = _hasEnded ? long.MaxValue : settled;
         if (settled > _settled)
         {
             _settled = settled;
@@ -38,6 +40,9 @@ internal sealed class HotLeaves(int max)
             (leaf.IsHot ? LeafRecord.Dirty() : change.Record).Put(batch, leaf.Start);
         }
     }
+
+    /// <summary>Makes the next batch store all sums, and lets no further leaf become hot.</summary>
+    public void End() => _hasEnded = true;
 
     /// <summary>Treats no leaf as hot any more, without storing anything. Each is stored with its next write.</summary>
     public void Clear()

@@ -44,7 +44,6 @@ public sealed class MerkleLeaves
     private long _committed;
     private long _filledBefore;
     private long _settled;
-    private bool _hasHotEnded;
 
     public MerkleLeaves(IStorageEngine engine, TimeProvider time, MerkleLeavesOptions options, ILogger<MerkleLeaves> logger)
     {
@@ -241,7 +240,7 @@ public sealed class MerkleLeaves
         }
     }
 
-    internal void EndHot() => _hasHotEnded = true;
+    internal void EndHot() => _hot.End();
 
     internal void Defer(OptimisticWrite write) => _deferred.Add(write);
 
@@ -313,7 +312,7 @@ public sealed class MerkleLeaves
             }
 
             _deferred.Clear();
-            _hot.PutRecords(_changes, _hasHotEnded ? long.MaxValue : _settled, batch);
+            _hot.PutRecords(_changes, _settled, batch);
             foreach (var (old, leaves) in _cuts.Take(_changes))
             {
                 Replace(old, leaves, batch);
