@@ -99,6 +99,8 @@ internal sealed class BenchCluster : IAsyncDisposable
 
     public Task StopAsync(int node) => EndAsync(node, PosixSignalNumber.Terminate);
 
+    public void Signal(int node, PosixSignalNumber signal) => _processes[node]!.Signal(signal);
+
     private async Task EndAsync(int node, PosixSignalNumber signal)
     {
         _processes[node]!.Signal(signal);
@@ -128,11 +130,11 @@ internal sealed class BenchCluster : IAsyncDisposable
     }
 
     /// <summary>Adds three nodes at once. Completes when they serve clients.</summary>
-    public async Task DoubleAsync()
+    public async Task DoubleAsync(params string[] settings)
     {
         for (var i = 0; i < _joining.Length; i++)
         {
-            _processes[3 + i] = _joining[i].Start("--join", _nodes[0].Peer.ToString());
+            _processes[3 + i] = _joining[i].StartProgram(_program, ["--join", _nodes[0].Peer.ToString(), .. settings]);
         }
 
         foreach (var process in _processes[3..])

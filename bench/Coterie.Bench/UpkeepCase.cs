@@ -28,25 +28,48 @@ internal static class UpkeepCase
     /// <summary>The reading depends on when comparisons run, which has changed the ratio of equal builds by an eighth.</summary>
     private const double CpuBound = 1.2;
 
-    private static readonly string[] Kinds = ["grow", "log", "expire", "conditional", "counter", "feed", "race", "read-back"];
+    private const string Interval = "--Repair:Interval=5s";
+
+    private static readonly string[] Kinds =
+        ["grow", "log", "expire", "conditional", "counter", "feed", "race", "read-back", "outage", "leader", "regions"];
 
     /// <param name="seconds">The length of a turn.</param>
     /// <param name="kinds">The loads to measure; all if empty.</param>
     public static async Task RunAsync(int seconds, string[] kinds)
     {
-        await using var comparison = new FixedRateComparison();
-        await comparison.StartAsync(Rows, "--Repair:Interval=5s");
-        foreach (var kind in kinds.Length > 0 ? kinds : Kinds)
+        // Raft groups and further nodes would add to the cost of later loads, so these two get clusters of their own.
+        foreach (var shared in (kinds.Length > 0 ? kinds : Kinds).GroupBy(static kind => kind is "leader" or "regions" ? kind : null))
+        {
+            await using var comparison = new FixedRateComparison();
+            await comparison.StartAsync(shared.Key is null ? Rows : 1, Interval);
+            await CompareAsync(comparison, seconds, shared);
+        }
+    }
+
+    private static async Task CompareAsync(FixedRateComparison comparison, int seconds, IEnumerable<string> kinds)
+    {
+        foreach (var kind in kinds)
         {
             await comparison.PrepareAsync(cluster => PrepareAsync(cluster, kind));
-            await comparison.SettleAsync();
+
+            // The leaves of a leader-based table get no hashes.
+            if (kind != "leader")
+            {
+                await comparison.SettleAsync();
+            }
+
             await comparison.CompareAsync($"{kind} while warming up", turns: 1, TurnAsync);
             var ratios = await comparison.CompareAsync(kind, Turns, TurnAsync);
             Verdict.AtMost($"CPU time of the load {kind}, against the baseline", ratios.Cpu, CpuBound, aim: 1);
 
-            Task<TurnReport> TurnAsync(BenchCluster cluster, LoadOptions load) =>
-                kind == "read-back" ? ReadBackAsync(cluster, seconds)
-                : Task.FromResult(Run(load, Rate, kind == "expire" ? Math.Max(seconds, ExpireSecondsMin) : seconds));
+            Task<TurnReport> TurnAsync(BenchCluster cluster, LoadOptions load) => kind switch
+            {
+                "read-back" => ReadBackAsync(cluster, seconds),
+                "outage" => OutageAsync(cluster, load, seconds),
+                "leader" => CompareMembersAsync(cluster, load, seconds),
+                "expire" => Task.FromResult(Run(load, Rate, Math.Max(seconds, ExpireSecondsMin))),
+                _ => Task.FromResult(Run(load, Rate, seconds)),
+            };
         }
     }
 
@@ -79,6 +102,9 @@ internal static class UpkeepCase
                 "INSERT INTO k.fed (id, v) VALUES (?, ?)"),
             "race" => load with { Rows = RacedRows, Workload = LoadWorkload.Mixed },
             "read-back" => load,
+            "leader" => await LeaderBasedAsync(cluster, load with { Rows = Rows / 3 }),
+            "outage" => load with { Servers = [.. load.Servers.Take(2)] },
+            "regions" => await FiveCopiesAsync(cluster, load with { Rows = Rows / 3 }),
             _ => throw new ArgumentException($"The loads are {string.Join(", ", Kinds)}.", nameof(kind)),
         };
     }
@@ -90,6 +116,42 @@ internal static class UpkeepCase
         load = load with { WriteId = await cluster.PrepareAsync(write) };
         new LoadLoop(load with { Connections = 3 }).Fill(CancellationToken.None);
         return load;
+    }
+
+    private static async Task<LoadOptions> LeaderBasedAsync(BenchCluster cluster, LoadOptions load)
+    {
+        await cluster.CreateLeaderBasedAsync("led");
+        return await FilledAsync(
+            cluster, load, "CREATE TABLE led.t (id bigint PRIMARY KEY, v blob)", "INSERT INTO led.t (id, v) VALUES (?, ?)");
+    }
+
+    private static async Task<TurnReport> CompareMembersAsync(BenchCluster cluster, LoadOptions load, int seconds)
+    {
+        var report = Run(load, Rate, seconds);
+        await cluster.RepairAsync("led");
+        return report;
+    }
+
+    /// <summary>Adds a second region, and fills a table with three copies in the first and two in the second.</summary>
+    private static async Task<LoadOptions> FiveCopiesAsync(BenchCluster cluster, LoadOptions load)
+    {
+        await using var client = await cluster.ConnectAsync(0);
+        await cluster.DoubleAsync(Interval, "--Datacenter=dc2");
+        await client.AskAsync("CREATE KEYSPACE far WITH replication = {'class': 'NetworkTopologyStrategy', 'dc1': 3, 'dc2': 2}");
+        return await FilledAsync(
+            cluster, load, "CREATE TABLE far.t (id bigint PRIMARY KEY, v blob)", "INSERT INTO far.t (id, v) VALUES (?, ?)");
+    }
+
+    /// <summary>Writes while the third node is frozen, which then gets some writes twice, and includes its hints and a repair.</summary>
+    private static async Task<TurnReport> OutageAsync(BenchCluster cluster, LoadOptions load, int seconds)
+    {
+        cluster.Signal(2, PosixSignalNumber.Stop);
+        var report = Run(load, Rate, seconds);
+        cluster.Signal(2, PosixSignalNumber.Continue);
+        await Polling.UntilAsync(
+            "hints are delivered", TimeSpan.FromMilliseconds(500), async () => await cluster.MetricAsync("coterie_hints_waiting") == 0);
+        await cluster.RepairAsync();
+        return report;
     }
 
     /// <summary>Writes a row at ONE and reads it at ALL through the next node, to cause many read repairs.</summary>
