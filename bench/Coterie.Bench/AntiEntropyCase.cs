@@ -23,7 +23,7 @@ internal static class AntiEntropyCase
     /// <summary>The bound on the duration of a repair under writes. Measured: 19 s with 2 million rows, and 47 s with 20 million.</summary>
     private const int RepairSecondsBound = 120;
 
-    /// <summary>Leaves are stored with their writes, so a crash leaves none to read. This allows for a few that were being split.</summary>
+    /// <summary>Scattered writes store their leaves, so a crash leaves only a few to read: hot ones, and those being split.</summary>
     private const int RowsAfterCrashBound = 10_000;
 
     /// <summary>How long the scattered writes run: a little longer than the interval of background comparisons.</summary>

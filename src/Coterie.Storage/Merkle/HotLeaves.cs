@@ -5,7 +5,8 @@ namespace Coterie.Storage.Merkle;
 /// time. They are stored as dirty, which is always true, until their writes pause. The owner holds a lock.
 /// </summary>
 /// <param name="max">The most leaves, and so the most that a restart must read for this reason.</param>
-internal sealed class HotLeaves(int max)
+/// <param name="repeats">See <see cref="MerkleLeavesOptions.HotRepeats"/>.</param>
+internal sealed class HotLeaves(int max, ushort repeats)
 {
     private readonly List<Leaf> _leaves = [];
     private long _settled;
@@ -25,13 +26,14 @@ internal sealed class HotLeaves(int max)
         foreach (ref readonly var change in changes.All)
         {
             var leaf = change.Leaf;
+            leaf.Repeats = (ushort)(change.BatchBefore > settled ? Math.Min(leaf.Repeats + 1, repeats) : 0);
             if (leaf.IsHot || !(change.Record.HasHash || leaf.Record.HasHash))
             {
                 // It is stored as dirty already.
                 continue;
             }
 
-            if (change.Record.State == LeafState.Summed && change.BatchBefore > settled && _leaves.Count < max)
+            if (change.Record.State == LeafState.Summed && leaf.Repeats == repeats && _leaves.Count < max)
             {
                 leaf.IsHot = true;
                 _leaves.Add(leaf);

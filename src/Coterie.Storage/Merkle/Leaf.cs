@@ -43,6 +43,9 @@ public sealed class Leaf(byte[] start, LeafRecord record)
     /// <summary>Whether the leaf is one of the <see cref="HotLeaves"/>.</summary>
     internal bool IsHot { get; set; }
 
+    /// <summary>How many batches in a row have written the leaf again without a pause, up to the number that makes it hot.</summary>
+    internal ushort Repeats { get; set; }
+
     /// <summary>True if the batch being written replaces the leaf.</summary>
     internal bool IsBeingReplaced { get; set; }
 

@@ -49,7 +49,7 @@ public sealed class MerkleLeaves
     {
         _recent = new RecentWrites(time, options.RecentWindow, options.RecentMax);
         _unknown = new RehashQueue(_tables);
-        _hot = new HotLeaves(options.HotMax);
+        _hot = new HotLeaves(options.HotMax, options.HotRepeats);
         _loading = new LeafLoading(engine, logger);
         (_options, _time) = (options, time);
         _start = time.GetUtcNow().Ticks;

@@ -15,6 +15,12 @@ public sealed record MerkleLeavesOptions
     public int HotMax { get; init; } = 2_048;
 
     /// <summary>
+    /// How often a leaf must be written again without a pause to become hot. Scattered writes often hit a leaf twice. Making it hot then
+    /// would save nothing, and all replicas would read it after a crash.
+    /// </summary>
+    public ushort HotRepeats { get; init; } = 32;
+
+    /// <summary>
     /// The limit on the number of leaves of all tables. Above it, leaves become larger instead of more numerous. A leaf takes about 200
     /// bytes of memory, plus its key.
     /// </summary>

@@ -25,6 +25,26 @@ public sealed class HotLeafTests
     }
 
     [Fact]
+    public async Task By_default_only_many_writes_without_a_pause_make_a_leaf_hot()
+    {
+        var defaults = new MerkleLeavesOptions();
+        await using var replica = await HashedAsync(defaults);
+        for (var write = 0; write < 2 * defaults.HotRepeats; write++)
+        {
+            if (write == defaults.HotRepeats)
+            {
+                replica.Settle();
+            }
+
+            await OverwriteAsync(replica, [7], timestamp: 2 + write);
+            Assert.Equal(0, DirtyOnDisk(replica));
+        }
+
+        await OverwriteAsync(replica, [7], timestamp: 1_000);
+        Assert.Equal(1, DirtyOnDisk(replica));
+    }
+
+    [Fact]
     public async Task The_sum_is_stored_once_the_writes_have_paused_and_not_before()
     {
         await using var replica = await HashedAsync();
@@ -81,7 +101,7 @@ public sealed class HotLeafTests
     [Fact]
     public async Task A_leaf_counts_once_towards_the_limit()
     {
-        await using var replica = await HashedAsync(new MerkleLeavesOptions { HotMax = 2 });
+        await using var replica = await HashedAsync(SoonHot with { HotMax = 2 });
         await HeatAsync(replica, 7);
         await OverwriteAsync(replica, [7], timestamp: 4);
         await HeatAsync(replica, Enumerable.Range(0, Rows).First(id => LeafOf(replica, id).Leaf != LeafOf(replica, 7).Leaf));
@@ -92,7 +112,7 @@ public sealed class HotLeafTests
     [Fact]
     public async Task Leaves_beyond_the_limit_are_stored_with_each_write()
     {
-        await using var replica = await HashedAsync(new MerkleLeavesOptions { HotMax = 2 });
+        await using var replica = await HashedAsync(SoonHot with { HotMax = 2 });
         await OverwriteAsync(replica, Enumerable.Range(0, 200), timestamp: 2);
         await OverwriteAsync(replica, Enumerable.Range(0, 200), timestamp: 3);
 

@@ -28,6 +28,9 @@ namespace Coterie.Replica.Tests.Merkle;
 /// <summary>A replica's Merkle trees over the memory engine and the real writer. Tests call its handlers as a messenger would.</summary>
 internal sealed class TreeFixture : IMetadataView, IAsyncDisposable
 {
+    /// <summary>Makes a leaf hot with its second write.</summary>
+    public static readonly MerkleLeavesOptions SoonHot = new() { HotRepeats = 1 };
+
     public static readonly StorageId Table = new(7);
     private readonly StorageWriter _writer;
     private readonly LiveTables _tables;
@@ -38,7 +41,7 @@ internal sealed class TreeFixture : IMetadataView, IAsyncDisposable
 
     public TreeFixture(MemoryDisk? disk = null, MerkleLeavesOptions? options = null, long rehashedMax = 100_000)
     {
-        _options = options ?? new MerkleLeavesOptions();
+        _options = options ?? SoonHot;
         Disk = disk ?? new MemoryDisk();
         Current = WithTable(Table);
         Engine = new MemoryEngine(Disk, Time, static () => TimeSpan.Zero, RowMerge.Merge);

@@ -541,6 +541,8 @@ public sealed class SimulatedNode
 
     private NodeOptions Options() => new()
     {
+        // Simulated loads are too light to make leaves hot otherwise.
+        Leaves = new() { HotRepeats = 1 },
         ClusterName = "simulated",
         Name = Name,
         PeerAddress = Peer,
