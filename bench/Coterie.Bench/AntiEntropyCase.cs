@@ -20,7 +20,7 @@ internal static class AntiEntropyCase
     private const double RowsPerWriteBound = 0.1;
     private const int BytesSentBound = 8_000;
 
-    /// <summary>The bound on the duration of a repair under writes. Measured: 19 s with 2 million rows, and 47 s with 20 million.</summary>
+    /// <summary>The bound on the duration of a repair under writes. Measured: 10 s with 2 million rows, on a busy machine.</summary>
     private const int RepairSecondsBound = 120;
 
     /// <summary>Scattered writes store their leaves, so a crash leaves only a few to read: hot ones, and those being split.</summary>
