@@ -16,7 +16,7 @@ internal static class SweepCase
 {
     private const int RowsPerExpired = 5;
 
-    /// <summary>Measured: 0.50 and 0.75, from under a second of CPU time. A compaction beside the sweep counts too.</summary>
+    /// <summary>Measured: 1.3 to 1.6 on a busy machine, from about a second of CPU time. A compaction beside the sweep counts too.</summary>
     private const double RatioBound = 2;
     private const double RatioAim = 1;
 
