@@ -258,6 +258,9 @@ internal sealed class BenchCluster : IAsyncDisposable
         }
     }
 
+    public Task HintsDeliveredAsync() => Polling.UntilAsync(
+        "hints are delivered", TimeSpan.FromMilliseconds(500), async () => await MetricAsync("coterie_hints_waiting") == 0);
+
     /// <summary>The rows that the nodes have read for their Merkle trees and for comparisons.</summary>
     public Task<double> TreeRowsReadAsync() => MetricAsync("coterie_tree_rows_read_total");
 

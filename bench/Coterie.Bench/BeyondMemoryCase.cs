@@ -56,11 +56,7 @@ internal static class BeyondMemoryCase
             await cluster.StartNodeAsync(2);
             Console.WriteLine($"  {watch.Elapsed.TotalSeconds:F1} s from kill -9 to serving");
         });
-        while (await cluster.MetricAsync("coterie_hints_waiting") > 0)
-        {
-            await Task.Delay(500);
-        }
-
+        await cluster.HintsDeliveredAsync();
         await CompareAsync(cluster, "after the hints");
         Console.WriteLine($"  the largest node has {cluster.MemoryOfLargest() / 1e6:F0} MB");
     }

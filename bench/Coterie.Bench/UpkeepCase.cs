@@ -30,83 +30,80 @@ internal static class UpkeepCase
 
     private const string Interval = "--Repair:Interval=5s";
 
-    private static readonly string[] Kinds =
-        ["grow", "log", "expire", "conditional", "counter", "feed", "race", "read-back", "outage", "leader", "regions"];
+    private static readonly Load[] Loads =
+    [
+        new("grow", static (_, load) => Task.FromResult(load with { Rows = long.MaxValue })),
+        new("log", static (cluster, load) => FilledAsync(
+            cluster, load with { Rows = Devices },
+            "CREATE TABLE k.log (id bigint, at timeuuid, v blob, PRIMARY KEY (id, at)) WITH default_time_to_live = 86400",
+            "INSERT INTO k.log (id, at, v) VALUES (?, now(), ?)")),
+        new("expire", static (cluster, load) => FilledAsync(
+            cluster, load with { Rows = Rows / 3 },
+            "CREATE TABLE k.sessions (id bigint PRIMARY KEY, v blob) WITH default_time_to_live = 5 AND gc_grace_seconds = 60",
+            "INSERT INTO k.sessions (id, v) VALUES (?, ?)"))
+        {
+            TurnAsync = static (_, load, seconds) => Task.FromResult(Run(load, Rate, Math.Max(seconds, ExpireSecondsMin))),
+        },
+        new("conditional", static async (cluster, load) => load with
+        {
+            WriteId = await cluster.PrepareAsync("UPDATE k.load SET value = ? WHERE id = ? IF EXISTS"),
+            ValueFirst = true,
+        }),
+        new("counter", static (cluster, load) => FilledAsync(
+            cluster, load with { ValueBytes = sizeof(long), ValueFirst = true },
+            "CREATE TABLE k.counts (id bigint PRIMARY KEY, n counter)",
+            "UPDATE k.counts SET n = n + ? WHERE id = ?")),
+        new("feed", static (cluster, load) => FilledAsync(
+            cluster, load with { Rows = Rows / 3 },
+            "CREATE TABLE k.fed (id bigint PRIMARY KEY, v blob) WITH feed = {'shards': 4}",
+            "INSERT INTO k.fed (id, v) VALUES (?, ?)")),
+        new("race", static (_, load) => Task.FromResult(load with { Rows = RacedRows, Workload = LoadWorkload.Mixed })),
+        new("read-back", static (_, load) => Task.FromResult(load))
+        {
+            TurnAsync = static (cluster, _, seconds) => ReadBackAsync(cluster, seconds),
+        },
+        new("outage", static (_, load) => Task.FromResult(load with { Servers = [.. load.Servers.Take(2)] })) { TurnAsync = OutageAsync },
+        new("leader", static (cluster, load) => LeaderBasedAsync(cluster, load with { Rows = Rows / 3 }))
+        {
+            TurnAsync = CompareMembersAsync,
+            NeedsOwnCluster = true,
+            HasLeafHashes = false,
+        },
+        new("regions", static (cluster, load) => FiveCopiesAsync(cluster, load with { Rows = Rows / 3 })) { NeedsOwnCluster = true },
+    ];
 
     /// <param name="seconds">The length of a turn.</param>
-    /// <param name="kinds">The loads to measure; all if empty.</param>
-    public static async Task RunAsync(int seconds, string[] kinds)
+    /// <param name="names">The loads to measure; all if empty.</param>
+    public static async Task RunAsync(int seconds, string[] names)
     {
-        // Raft groups and further nodes would add to the cost of later loads, so these two get clusters of their own.
-        foreach (var shared in (kinds.Length > 0 ? kinds : Kinds).GroupBy(static kind => kind is "leader" or "regions" ? kind : null))
+        var loads = names.Length > 0 ? [.. names.Select(Named)] : Loads;
+        foreach (var shared in loads.GroupBy(static load => load.NeedsOwnCluster ? load.Name : null))
         {
             await using var comparison = new FixedRateComparison();
             await comparison.StartAsync(shared.Key is null ? Rows : 1, Interval);
-            await CompareAsync(comparison, seconds, shared);
-        }
-    }
-
-    private static async Task CompareAsync(FixedRateComparison comparison, int seconds, IEnumerable<string> kinds)
-    {
-        foreach (var kind in kinds)
-        {
-            await comparison.PrepareAsync(cluster => PrepareAsync(cluster, kind));
-
-            // The leaves of a leader-based table get no hashes.
-            if (kind != "leader")
+            foreach (var load in shared)
             {
-                await comparison.SettleAsync();
+                await CompareAsync(comparison, load, seconds);
             }
-
-            await comparison.CompareAsync($"{kind} while warming up", turns: 1, TurnAsync);
-            var ratios = await comparison.CompareAsync(kind, Turns, TurnAsync);
-            Verdict.AtMost($"CPU time of the load {kind}, against the baseline", ratios.Cpu, CpuBound, aim: 1);
-
-            Task<TurnReport> TurnAsync(BenchCluster cluster, LoadOptions load) => kind switch
-            {
-                "read-back" => ReadBackAsync(cluster, seconds),
-                "outage" => OutageAsync(cluster, load, seconds),
-                "leader" => CompareMembersAsync(cluster, load, seconds),
-                "expire" => Task.FromResult(Run(load, Rate, Math.Max(seconds, ExpireSecondsMin))),
-                _ => Task.FromResult(Run(load, Rate, seconds)),
-            };
         }
     }
 
-    private static async Task<LoadOptions> PrepareAsync(BenchCluster cluster, string kind)
+    private static Load Named(string name) => Array.Find(Loads, load => load.Name == name)
+        ?? throw new ArgumentException($"The loads are {string.Join(", ", Loads.Select(static load => load.Name))}.", nameof(name));
+
+    private static async Task CompareAsync(FixedRateComparison comparison, Load load, int seconds)
     {
-        var load = await cluster.LoadOfAsync("k.load", Rows);
-        return kind switch
+        await comparison.PrepareAsync(async cluster => await load.PrepareAsync(cluster, await cluster.LoadOfAsync("k.load", Rows)));
+        if (load.HasLeafHashes)
         {
-            "grow" => load with { Rows = long.MaxValue },
-            "log" => await FilledAsync(
-                cluster, load with { Rows = Devices },
-                "CREATE TABLE k.log (id bigint, at timeuuid, v blob, PRIMARY KEY (id, at)) WITH default_time_to_live = 86400",
-                "INSERT INTO k.log (id, at, v) VALUES (?, now(), ?)"),
-            "expire" => await FilledAsync(
-                cluster, load with { Rows = Rows / 3 },
-                "CREATE TABLE k.sessions (id bigint PRIMARY KEY, v blob) WITH default_time_to_live = 5 AND gc_grace_seconds = 60",
-                "INSERT INTO k.sessions (id, v) VALUES (?, ?)"),
-            "conditional" => load with
-            {
-                WriteId = await cluster.PrepareAsync("UPDATE k.load SET value = ? WHERE id = ? IF EXISTS"),
-                ValueFirst = true,
-            },
-            "counter" => await FilledAsync(
-                cluster, load with { ValueBytes = sizeof(long), ValueFirst = true },
-                "CREATE TABLE k.counts (id bigint PRIMARY KEY, n counter)",
-                "UPDATE k.counts SET n = n + ? WHERE id = ?"),
-            "feed" => await FilledAsync(
-                cluster, load with { Rows = Rows / 3 },
-                "CREATE TABLE k.fed (id bigint PRIMARY KEY, v blob) WITH feed = {'shards': 4}",
-                "INSERT INTO k.fed (id, v) VALUES (?, ?)"),
-            "race" => load with { Rows = RacedRows, Workload = LoadWorkload.Mixed },
-            "read-back" => load,
-            "leader" => await LeaderBasedAsync(cluster, load with { Rows = Rows / 3 }),
-            "outage" => load with { Servers = [.. load.Servers.Take(2)] },
-            "regions" => await FiveCopiesAsync(cluster, load with { Rows = Rows / 3 }),
-            _ => throw new ArgumentException($"The loads are {string.Join(", ", Kinds)}.", nameof(kind)),
-        };
+            await comparison.SettleAsync();
+        }
+
+        await comparison.CompareAsync($"{load.Name} while warming up", turns: 1, TurnAsync);
+        var ratios = await comparison.CompareAsync(load.Name, Turns, TurnAsync);
+        Verdict.AtMost($"CPU time of the load {load.Name}, against the baseline", ratios.Cpu, CpuBound, aim: 1);
+
+        Task<TurnReport> TurnAsync(BenchCluster cluster, LoadOptions options) => load.TurnAsync(cluster, options, seconds);
     }
 
     private static async Task<LoadOptions> FilledAsync(BenchCluster cluster, LoadOptions load, string create, string write)
@@ -148,8 +145,7 @@ internal static class UpkeepCase
         cluster.Signal(2, PosixSignalNumber.Stop);
         var report = Run(load, Rate, seconds);
         cluster.Signal(2, PosixSignalNumber.Continue);
-        await Polling.UntilAsync(
-            "hints are delivered", TimeSpan.FromMilliseconds(500), async () => await cluster.MetricAsync("coterie_hints_waiting") == 0);
+        await cluster.HintsDeliveredAsync();
         await cluster.RepairAsync();
         return report;
     }
@@ -179,5 +175,19 @@ internal static class UpkeepCase
         return new TurnReport(sorted.Count, 0, At(0.5), At(0.99), At(0.999));
 
         double At(double share) => sorted[(int)(sorted.Count * share)];
+    }
+
+    /// <param name="PrepareAsync">Creates what the load needs, and derives its options from those for the filled table.</param>
+    private sealed record Load(string Name, Func<BenchCluster, LoadOptions, Task<LoadOptions>> PrepareAsync)
+    {
+        /// <summary>Runs the load for a number of seconds.</summary>
+        public Func<BenchCluster, LoadOptions, int, Task<TurnReport>> TurnAsync { get; init; } =
+            static (_, load, seconds) => Task.FromResult(Run(load, Rate, seconds));
+
+        /// <summary>True if it leaves Raft groups or further nodes behind, which would add to the cost of later loads.</summary>
+        public bool NeedsOwnCluster { get; init; }
+
+        /// <summary>False for a leader-based table.</summary>
+        public bool HasLeafHashes { get; init; } = true;
     }
 }
