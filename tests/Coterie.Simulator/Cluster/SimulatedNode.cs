@@ -168,6 +168,9 @@ public sealed class SimulatedNode
     /// <summary>True if the process exists but the node in it has stopped itself or failed to start.</summary>
     public bool HasStopped { get; private set; }
 
+    /// <summary>The time of the last start.</summary>
+    public TimeSpan StartedAt { get; private set; }
+
     public bool IsServing => Node is { IsServing: true };
 
     /// <summary>True if the node is serving and has recovered all data that it lost.</summary>
@@ -218,7 +221,7 @@ public sealed class SimulatedNode
             _simulation.Network.Dns.Publish(Name, Machine.Address);
         }
 
-        (HasStopped, Refused) = (false, null);
+        (HasStopped, Refused, StartedAt) = (false, null, _simulation.Now);
         BadBlock?.Forget();
         _simulation.Network.Place(Machine.Address, Datacenter);
         var process = Machine.Start();

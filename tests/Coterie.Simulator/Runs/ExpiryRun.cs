@@ -14,18 +14,20 @@ public sealed record ExpiryRun : WorkloadRun
 
     public override StartedWorkload Start(SimulatedCluster cluster, IReadOnlyList<IPEndPoint> nodes)
     {
-        var (workload, end) = (new ExpiryWorkload(cluster, Mode), TimeSpan.Zero);
+        var (workload, stoppedAt) = (new ExpiryWorkload(cluster, Mode), TimeSpan.Zero);
         workload.Start(TimeSpan.FromSeconds(30));
         return new(Stop, Check);
 
         void Stop()
         {
-            end = cluster.Simulation.Now + TimeSpan.FromMinutes(1);
+            stoppedAt = cluster.Simulation.Now;
             workload.Clients.Stop(TimeSpan.FromSeconds(30));
         }
 
         void Check(RunReport report)
         {
+            // The swarm may take all replicas away after the clients have stopped. No item can be removed then.
+            var end = cluster.Nodes.Select(static node => node.StartedAt).Append(stoppedAt).Max() + TimeSpan.FromMinutes(1);
             cluster.Simulation.RunFor(end > cluster.Simulation.Now ? end - cluster.Simulation.Now : TimeSpan.Zero);
             report.Wrong = workload.Check(HealLimit);
             (report.Succeeded, report.Failed) = (workload.Clients.Succeeded, workload.Clients.Failed);
