@@ -91,6 +91,12 @@ public sealed class CompletenessWatch(SimulatedCluster cluster)
             return;
         }
 
+        // A range that has lost all its copies does not wait for them if its table was dropped or truncated (decision 0056).
+        if (table.StorageId != sample.Table.StorageId && running.Deletes!.Exchanges.IsStandIn())
+        {
+            return;
+        }
+
         // A Raft member may lag. It must have the row once it has applied its entry, and must not be complete if it never knew a leader.
         var mustHave = sample.Index is not { } index || running.Groups.Any(member => member.Group.Id == sample.Group
             && member.Group.Present.Contains(running.Id) && (member.Applied >= index || member.Term == 0));
