@@ -65,6 +65,10 @@ public sealed class SchemaMigratorTests(Database database)
     [InlineData("CREATE TABEL", "line 1 failed")]
     [InlineData("-- A table\nCREATE TABLE t (\n  id int PRIMARY KEY,\n  a int b int)", "line 2 failed: line 4:8 ")]
     [InlineData("{0}USE other", "line 3 is a USE of another keyspace")]
+    [InlineData("DROP KEYSPACE IF EXISTS {1};{0}", "line 1 would delete")]
+    [InlineData("{0}drop schema \"{1}\"", "line 3 would delete")]
+    [InlineData("{0}DROP TABLE {1}.{2}", "line 3 would delete")]
+    [InlineData("{0}TRUNCATE {2};", "line 3 would delete")]
     [InlineData("{0}DESCRIBE TABLES", "line 3 is a DESCRIBE statement")]
     [InlineData("-- up: a table\n{0}-- down: no table\nDROP TABLE t", "the comment in line 4 may begin a part that undoes")]
     [InlineData("\uFEFF-- A row\nINSERT INTO t (a) VALUES ('a);", "a string, comment or batch from line 2 on is not closed")]
@@ -73,7 +77,8 @@ public sealed class SchemaMigratorTests(Database database)
     [InlineData("{0}/* DROP TABLE t;", "a string, comment or batch from line 3 on is not closed")]
     public async Task A_script_that_had_no_effect_can_be_corrected(string wrong, string reason)
     {
-        var error = await ErrorAsync(Create with { Text = wrong.Replace("{0}", Create.Text) });
+        var text = wrong.Replace("{0}", Create.Text).Replace("{1}", database.Options().Keyspace).Replace("{2}", $"{_table}_log");
+        var error = await ErrorAsync(Create with { Text = text });
 
         Assert.Contains($"was not applied, because {reason}", error);
         Assert.Equal(["create"], await ApplyAsync(Create with { Text = $"use {database.Options().Keyspace}; {Create.Text}" }));
@@ -163,7 +168,7 @@ public sealed class SchemaMigratorTests(Database database)
     [Fact]
     public void The_checksum_includes_the_part_that_undoes_the_script() => Assert.Equal(
         Convert.ToHexStringLower(System.Security.Cryptography.SHA256.HashData("TRUNCATE a;TRUNCATE b"u8)),
-        new ParsedScript("-- up:\nTRUNCATE a;\n-- down:\nTRUNCATE b;", "k").Checksum);
+        new ParsedScript("-- up:\nTRUNCATE a;\n-- down:\nTRUNCATE b;", "k", "log").Checksum);
 
     [Theory]
     [InlineData("'SimpleStrategy'};\nCONSISTENCY ALL", "line 3 is not a CQL statement")]
@@ -188,8 +193,8 @@ public sealed class SchemaMigratorTests(Database database)
         await using var db = new CoterieClient(options);
         try
         {
-            folder.CreateSubdirectory("v2");
-            foreach (var name in new[] { "1_a_down.cql", "2_b.sql", "v2/3_c.cql", "README.md" })
+            folder.CreateSubdirectory("_old");
+            foreach (var name in new[] { "1_a_down.cql", "_2_b.sql", "_old/3_c.cql", "README.md", "1_a_up.md", "1_a_up.cql.bak" })
             {
                 await File.WriteAllTextAsync(Path.Combine(folder.FullName, name), "DROP TABLE missing");
             }
@@ -202,21 +207,53 @@ public sealed class SchemaMigratorTests(Database database)
             folder.Delete(recursive: true);
         }
 
-        Assert.Contains(log.Lines, static line => line is (LogLevel.Warning, var text) && text.EndsWith(": 2_b.sql, v2/3_c.cql"));
         Assert.Contains(log.Lines, static line => line.Text.EndsWith(": 1_a_down.cql"));
         Assert.Contains(log.Lines, static line => line.Text.Contains("1_a_up.cql") && line.Text.Contains("line 3"));
     }
 
-    /// <summary>
-    /// The test first applies the undo scripts without their forward scripts. That records them in the history, as
-    /// the client of 0.11.0 did.
-    /// </summary>
+    [Theory]
+    [InlineData("2_b.sql")]
+    [InlineData("2_b.cql.txt")]
+    [InlineData("V2__b.cq")]
+    [InlineData("2_b")]
+    [InlineData("v2/b.cql")]
+    public void A_file_that_looks_like_a_script_and_would_be_passed_over_is_an_error(string name)
+    {
+        var folder = Directory.CreateTempSubdirectory();
+        try
+        {
+            folder.CreateSubdirectory("v2");
+            File.WriteAllText(Path.Combine(folder.FullName, "1_a.cql"), "");
+            File.WriteAllText(Path.Combine(folder.FullName, name), "");
+            Assert.Contains($": {name}. ", Assert.Throws<IOException>(() => SchemaScript.FromDirectory(folder.FullName)).Message);
+        }
+        finally
+        {
+            folder.Delete(recursive: true);
+        }
+    }
+
+    [Theory]
+    [InlineData("1_drop_orders.down.cql")]
+    [InlineData("2_a_rollback.cql")]
+    [InlineData("U7__a.cql")]
+    public async Task An_undo_script_without_a_partner_stops_all_scripts_unless_it_is_recorded(string name)
+    {
+        var undo = new SchemaScript(name, $"DROP TABLE IF EXISTS {_table}");
+        Assert.Contains($"{name} was not applied, nor was any other", await ErrorAsync(Create, undo));
+        Assert.Equal(["create"], await ApplyAsync(Create));
+        Assert.Contains(name, await ErrorAsync(Create, undo));
+
+        await RecordAsync(Create, undo);
+        Assert.Equal(["again"], await ApplyAsync(Create, undo, Create with { Name = "again" }));
+    }
+
     [Fact]
     public async Task A_history_that_has_recorded_undo_scripts_continues_after_them()
     {
         SchemaScript[] undos = [new("U1__a.cql", $"DROP TABLE IF EXISTS {_table}"), new("U2__b.cql", $"DROP TABLE IF EXISTS {_table}")];
         SchemaScript[] forward = [Create with { Name = "V1__a.cql" }, Count with { Name = "V2__b.cql" }];
-        Assert.Equal(["U1__a.cql", "U2__b.cql"], await ApplyAsync(undos));
+        await RecordAsync(undos);
 
         Assert.Equal(["V1__a.cql", "V2__b.cql"], await ApplyAsync([.. undos, .. forward]));
         Assert.Empty(await ApplyAsync(forward));
@@ -230,8 +267,6 @@ public sealed class SchemaMigratorTests(Database database)
     [InlineData("R__views.cql", "V1__a.cql", "by the alphabet, not by a number")]
     [InlineData("V2__b.cql", "v1__a.cql", "by the alphabet, not by a number")]
     [InlineData("01_b.cql", "1_c.cql", "the same number")]
-    [InlineData(null, "1_a.down.cql", "undoes another")]
-    [InlineData("1_a.cql", "2_a_rollback.cql", "undoes another")]
     public void A_file_whose_place_may_surprise_has_a_warning(string? previous, string name, string? warning)
     {
         var surprise = ScriptNames.Surprise(name, previous);
@@ -261,6 +296,16 @@ public sealed class SchemaMigratorTests(Database database)
 
     private Task<IReadOnlyList<string>> ApplyAsync(params SchemaScript[] scripts) =>
         new SchemaMigrator(Db, $"{_table}_log").ApplyAsync(scripts);
+
+    /// <summary>Applies scripts whatever their names, as earlier clients did.</summary>
+    private async Task RecordAsync(params SchemaScript[] scripts)
+    {
+        await ApplyAsync([.. scripts.Select(static one => one with { Name = one.Name.Replace(".cql", "") })]);
+        foreach (var (index, script) in scripts.Index())
+        {
+            await Db.ExecuteAsync($"UPDATE {new CqlName($"{_table}_log")} SET name = {script.Name} WHERE position = {index + 1} IF EXISTS");
+        }
+    }
 
     private async Task<string> ErrorAsync(params SchemaScript[] scripts) =>
         (await Assert.ThrowsAsync<SchemaScriptException>(() => ApplyAsync(scripts))).Message;

@@ -7,7 +7,8 @@ namespace Coterie.Clients.Schema;
 
 /// <summary>A script's statements, and what is known of them before any is sent.</summary>
 /// <param name="keyspace">The client's default keyspace. A USE of it is left out.</param>
-internal sealed class ParsedScript(string text, string keyspace)
+/// <param name="history">The table in that keyspace that records the scripts.</param>
+internal sealed class ParsedScript(string text, string keyspace, string history)
 {
     private static readonly string[] Operations =
         ["CREATE", "ALTER", "DROP", "TRUNCATE", "GRANT", "REVOKE", "INSERT", "UPDATE", "DELETE", "BATCH", "SELECT"];
@@ -55,11 +56,25 @@ internal sealed class ParsedScript(string text, string keyspace)
 
     private string? ProblemOf(ScriptStatement statement) => new StatementShape(statement.Text).Operation switch
     {
+        "DROP" or "TRUNCATE" when DeletesHistory(statement) =>
+            $"line {statement.Line} would delete {keyspace}.{history}, which records the scripts. Remove that statement",
         var operation when Operations.Contains(operation) => null,
         "USE" => $"line {statement.Line} is a USE of another keyspace than {keyspace}",
         ("DESCRIBE" or "DESC" or "LIST") and var operation => $"line {statement.Line} is a {operation} statement, which only prints",
         _ => $"line {statement.Line} is not a CQL statement",
     };
+
+    private bool DeletesHistory(ScriptStatement statement)
+    {
+        var tokens = StatementShape.TokensOf(statement.Text).Select(static token => token.Value).Where(static one => one != ";").ToList();
+        return tokens.ConvertAll(static token => token.ToUpperInvariant()) switch
+        {
+            ["DROP", "KEYSPACE" or "SCHEMA", ..] => IsName(keyspace, tokens[^1]),
+            ["DROP", "TABLE" or "COLUMNFAMILY", ..] or ["TRUNCATE", _, ..] =>
+                IsName(history, tokens[^1]) && (tokens[^2] != "." || IsName(keyspace, tokens[^3])),
+            _ => false,
+        };
+    }
 
     private List<ScriptStatement> StatementsOf(string script) =>
         StatementSplitter.Split(script.TrimStart('\uFEFF')).FindAll(statement => !IsUseOf(keyspace, statement));

@@ -22,7 +22,7 @@ public sealed class SchemaMigrator(CoterieClient db, string table = "schema_scri
     /// <param name="scripts">The whole history. Add new scripts only at its end; an older version of the application may lack them.</param>
     /// <param name="cancellationToken">Cancels the call between scripts, and while it waits for another instance.</param>
     /// <returns>The names of the scripts that this call has applied.</returns>
-    /// <exception cref="SchemaScriptException">A script has failed, is half applied, or has changed.</exception>
+    /// <exception cref="SchemaScriptException">A script has failed, is half applied, has changed, or may be an undo script.</exception>
     public async Task<IReadOnlyList<string>> ApplyAsync(IEnumerable<SchemaScript> scripts, CancellationToken cancellationToken = default)
     {
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(StallTimeout, TimeSpan.Zero);
@@ -35,14 +35,16 @@ public sealed class SchemaMigrator(CoterieClient db, string table = "schema_scri
 
         await Scheduling.LeaveContext();
         var names = new ScriptNames(all.ConvertAll(static script => script.Name));
-        LogPassedOver(scripts as ScriptFolder, all.Select(static script => script.Name).Where(names.IsUndo));
+        LogUndoScripts(scripts as ScriptFolder, all.Select(static script => script.Name).Where(names.IsUndo));
         all.RemoveAll(script => names.IsUndo(script.Name));
-        var applied = new List<string>();
+        var (history, applied) = (new CqlName(keyspace, table), new List<string>());
+        await RefuseUnpairedUndoAsync(history, all, cancellationToken);
         for (var (index, position) = (0, 1); index < all.Count; position++)
         {
-            var run = new ScriptRun(db, new CqlName(keyspace, table), position, all[index], StallTimeout)
+            var run = new ScriptRun(db, history, position, all[index], StallTimeout)
             {
                 Names = names,
+                Parsed = new ParsedScript(all[index].Text, keyspace, table),
                 Warning = ScriptNames.Surprise(all[index].Name, index > 0 ? all[index - 1].Name : null),
             };
             var outcome = await run.EnsureAsync(cancellationToken);
@@ -57,17 +59,35 @@ public sealed class SchemaMigrator(CoterieClient db, string table = "schema_scri
         return applied;
     }
 
-    private void LogPassedOver(ScriptFolder? folder, IEnumerable<string> undoScripts)
+    /// <summary>Such a script may be a misnamed undo script, which would destroy what another has made.</summary>
+    private async Task RefuseUnpairedUndoAsync(CqlName history, List<SchemaScript> scripts, CancellationToken cancellationToken)
     {
-        var log = db.Runner.Topology.Log;
-        if (undoScripts.Concat(folder?.UndoScripts ?? []).ToList() is [_, ..] undoing && ScriptFolder.List(undoing) is var names)
+        var unpaired = scripts.Select(static script => script.Name).Where(ScriptNames.LooksLikeUndo).ToList();
+        try
         {
-            log.UndoScriptsLeftOut(names);
+            if (unpaired.Count > 0)
+            {
+                var recorded = await db.QueryAsync<string>($"SELECT name FROM {history}", cancellationToken).ToListAsync(cancellationToken);
+                unpaired.RemoveAll(recorded.Contains);
+            }
+        }
+        catch (InvalidRequestException e) when (e.IsMissingTable())
+        {
+            // No script has been applied yet.
         }
 
-        if (folder is { Unread.Count: > 0 })
+        if (unpaired is [var name, ..])
         {
-            log.ScriptsNotRead(ScriptFolder.List(folder.Unread));
+            throw new SchemaScriptException(name, "was not applied, nor was any other, because its name says that it undoes a script, and "
+                + "there is none with a matching name. Name it after that script. If it undoes nothing, give it another name", null);
+        }
+    }
+
+    private void LogUndoScripts(ScriptFolder? folder, IEnumerable<string> undoScripts)
+    {
+        if (undoScripts.Concat(folder?.UndoScripts ?? []).ToList() is [_, ..] undoing && ScriptFolder.List(undoing) is var names)
+        {
+            db.Runner.Topology.Log.UndoScriptsLeftOut(names);
         }
     }
 }

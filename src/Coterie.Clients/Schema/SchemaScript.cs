@@ -10,26 +10,29 @@ public sealed partial record SchemaScript(string Name, string Text)
 {
     /// <summary>Reads a directory's <c>.cql</c> files in the order of their names, in which 1 comes before 1.1, and 2 before 10.</summary>
     /// <remarks>
-    /// It leaves out subfolders, and files such as <c>1_NAME_down.cql</c> and Flyway's <c>U1__NAME.cql</c> if the script that they undo is
+    /// It leaves out files such as <c>1_NAME_down.cql</c> and Flyway's <c>U1__NAME.cql</c> if the script that they undo is
     /// there. <see cref="SchemaMigrator"/> logs their names.
     /// </remarks>
-    /// <exception cref="IOException">The directory has no such file, or one is not Unicode text.</exception>
+    /// <exception cref="IOException">There is no such file, one is not Unicode text, or another file looks like a script.</exception>
     public static IReadOnlyList<SchemaScript> FromDirectory(string path)
     {
         var files = Directory.GetFiles(path, "*.cql", new EnumerationOptions { MatchCasing = MatchCasing.CaseInsensitive });
         var names = new ScriptNames(Array.ConvertAll(files, static file => Path.GetFileName(file)));
         var byUndo = files.ToLookup(file => names.IsUndo(Path.GetFileName(file)));
-        var unread = ScriptFolder.FindUnread(path);
+        if (ScriptFolder.FindUnread(path, files) is [_, ..] unread)
+        {
+            throw new IOException($"Only the .cql files of {path} itself are read, so these would be passed over: "
+                + $"{ScriptFolder.List(unread)}. Rename or move them. To leave out such a file or a subfolder, begin its name with _");
+        }
+
         if (files.Length == 0)
         {
-            var others = unread.Count == 0 ? "" : $". Subfolders and other endings are not read: {ScriptFolder.List(unread)}";
-            throw new FileNotFoundException($"The directory {path} has no .cql files{others}");
+            throw new FileNotFoundException($"The directory {path} has no .cql files");
         }
 
         return new ScriptFolder([.. byUndo[false].Order(StringComparer.Ordinal).OrderBy(SortKey, StringComparer.Ordinal).Select(Read)])
         {
             UndoScripts = [.. byUndo[true].Select(static file => Path.GetFileName(file))],
-            Unread = unread,
         };
 
         // Pads numbers with zeros, and replaces the separators within a version by a tilde, which sorts after any other sign that may

@@ -15,23 +15,17 @@ internal sealed partial class ScriptNames(IReadOnlyList<string> names)
     /// </summary>
     public bool IsUndo(string name) => StepsUndoneBy(name).Any(_steps.Contains);
 
+    /// <summary>Whether a file's name is that of an undo script, with or without the script that it undoes.</summary>
+    public static bool LooksLikeUndo(string name) =>
+        IsFile(name) && StepsUndoneBy(name).Any() && !WithoutOneOf(ForwardWords, name).Any() && FlywayStepOf(name, kind: "V") is null;
+
     /// <summary>
     /// Returns a warning if a file's name suggests that it runs at another point than its author expects; otherwise null.
     /// </summary>
     /// <param name="previous">The name of the script that runs before it, if any.</param>
     public static string? Surprise(string name, string? previous)
     {
-        if (!IsFile(name))
-        {
-            return null;
-        }
-
-        if (StepsUndoneBy(name).Any())
-        {
-            return "its name suggests that it undoes another, but it is not paired with one, so it runs like any other";
-        }
-
-        if (previous is null || !IsFile(previous))
+        if (previous is null || !IsFile(previous) || !IsFile(name))
         {
             return null;
         }

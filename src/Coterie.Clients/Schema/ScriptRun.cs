@@ -31,16 +31,17 @@ internal sealed partial class ScriptRun(CoterieClient db, CqlName table, int pos
 
     private readonly TimeProvider _time = db.Runner.Topology.Environment.Time;
     private readonly Guid _owner = Guid.NewGuid();
-    private readonly ParsedScript _parsed = new(script.Text, db.Runner.Topology.Keyspace!);
 
     public required ScriptNames Names { get; init; }
+
+    public required ParsedScript Parsed { get; init; }
 
     /// <summary>A warning to log before the script is applied; null for none.</summary>
     public string? Warning { get; init; }
 
     private CqlStatement Select => $"SELECT * FROM {table} WHERE position = {position}";
 
-    private string Checksum => _parsed.Checksum;
+    private string Checksum => Parsed.Checksum;
 
     public async Task<ScriptOutcome> EnsureAsync(CancellationToken cancellationToken)
     {
@@ -87,17 +88,17 @@ internal sealed partial class ScriptRun(CoterieClient db, CqlName table, int pos
             db.Runner.Topology.Log.SurprisingScript(script.Name, Warning);
         }
 
-        if (_parsed.Forward.UndoLine is { } line)
+        if (Parsed.Forward.UndoLine is { } line)
         {
             db.Runner.Topology.Log.UndoPartLeftOut(script.Name, line);
         }
 
-        foreach (var (done, statement) in _parsed.Statements.Index())
+        foreach (var (done, statement) in Parsed.Statements.Index())
         {
             await UpdateAsync($"done = {done}");
             try
             {
-                var text = (position, done) is (1, 0) ? _parsed.KeyspaceCreation ?? statement.Text : statement.Text;
+                var text = (position, done) is (1, 0) ? Parsed.KeyspaceCreation ?? statement.Text : statement.Text;
                 await RetryAsync(() => db.ExecuteAsync(CqlStatement.FromText(text)), new StatementShape(text).OnlyAdds);
             }
             catch (CoterieException e) when (done == 0 && e is not UnknownOutcomeException)
@@ -113,7 +114,7 @@ internal sealed partial class ScriptRun(CoterieClient db, CqlName table, int pos
             }
         }
 
-        await UpdateAsync($"finished = true, done = {_parsed.Statements.Count}");
+        await UpdateAsync($"finished = true, done = {Parsed.Statements.Count}");
     }
 
     private async Task<Entry?> ReadAsync(CancellationToken cancellationToken)
@@ -126,7 +127,8 @@ internal sealed partial class ScriptRun(CoterieClient db, CqlName table, int pos
         }
         catch (InvalidRequestException e) when (e.IsMissingTable())
         {
-            if (position == 1 && _parsed.KeyspaceCreation is { } creation)
+            ThrowIfMistaken();
+            if (position == 1 && Parsed.KeyspaceCreation is { } creation)
             {
                 await CreateKeyspaceAsync(creation);
             }
@@ -141,20 +143,19 @@ internal sealed partial class ScriptRun(CoterieClient db, CqlName table, int pos
 
     private async Task CreateKeyspaceAsync(string creation)
     {
-        ThrowIfMistaken();
         try
         {
             await WriteAsync(CqlStatement.FromText(creation));
         }
         catch (CoterieException e) when (!e.IsOutage())
         {
-            throw Problem($"was not applied, because {FailureOf(_parsed.Statements[0], e)}", e);
+            throw Problem($"was not applied, because {FailureOf(Parsed.Statements[0], e)}", e);
         }
     }
 
     private void ThrowIfMistaken()
     {
-        if (_parsed.FindProblem() is { } problem)
+        if (Parsed.FindProblem() is { } problem)
         {
             throw Problem($"was not applied, because {problem}");
         }
