@@ -8,7 +8,7 @@ namespace Coterie.Bench;
 internal sealed class CoterieStore(BenchCluster cluster, CoterieClient db) : IComparedStore
 {
     private readonly EventStore<Deposited> _store =
-        new(db, JsonSerializerOptions.Default.GetTypeInfo<Deposited>());
+        new(db, JsonSerializerOptions.Default.GetTypeInfo<Deposited>(), "events");
 
     public static async Task<IComparedStore> StartAsync(bool isLeaderBased)
     {

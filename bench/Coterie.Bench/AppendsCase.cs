@@ -25,7 +25,7 @@ internal static class AppendsCase
     {
         await using var cluster = await BenchCluster.StartAsync();
         await using var db = new CoterieClient($"Contact Points={cluster.Servers[0]};Default Keyspace=k;Consistency=QUORUM");
-        var store = new EventStore<string>(db, JsonSerializerOptions.Default.GetTypeInfo<string>());
+        var store = new EventStore<string>(db, JsonSerializerOptions.Default.GetTypeInfo<string>(), "events");
         await store.CreateTableAsync();
         await db.ExecuteAsync($$"""CREATE TABLE states (id text PRIMARY KEY, version bigint, data text) WITH feed = {'shards': 4}""");
         var (data, versions, ratios) = (new string('x', 200), new long[Streams], new List<double>());

@@ -35,7 +35,7 @@ internal static class StreamsCase
             await using var cluster = await BenchCluster.StartAsync();
             await cluster.CreateLeaderBasedAsync("led");
             await using var db = new CoterieClient($"Contact Points={cluster.Servers[0]};Default Keyspace={keyspace}");
-            var store = new EventStore<string>(db, JsonSerializerOptions.Default.GetTypeInfo<string>());
+            var store = new EventStore<string>(db, JsonSerializerOptions.Default.GetTypeInfo<string>(), "events");
             await store.CreateTableAsync();
             await LongStreamAsync(store, events);
             await RivalsAsync(store);

@@ -19,7 +19,7 @@ public static class ShopApplication
         builder.Services.AddCoterie("shop", options => options.Keyspace ??= "shop");
         builder.Services.AddCoterieCache("sessions").AddSession().AddSingleton<Store>();
         builder.Services.AddCoterieFeed<Checkout, Sales>(db => new(new FeedReader<Checkout>(db, "checkouts"), "sales"));
-        builder.Services.AddDataProtection().PersistKeysToCoterie("shop");
+        builder.Services.AddDataProtection().SetApplicationName("shop").PersistKeyRingToCoterie("shop");
         builder.Services.Configure<FormOptions>(form => form.ValueCountLimit = CartStore.OrderLinesMax);
 
         var app = builder.Build();

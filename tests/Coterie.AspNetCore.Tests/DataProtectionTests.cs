@@ -6,14 +6,12 @@ using Microsoft.AspNetCore.DataProtection.KeyManagement;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Hosting.Internal;
-using Microsoft.Extensions.Logging;
 
 namespace Coterie.AspNetCore.Tests;
 
 public sealed class DataProtectionTests : IAsyncLifetime
 {
     private readonly List<ServiceProvider> _instances = [];
-    private readonly Warnings _warnings = new();
     private CoterieCluster _cluster = null!;
 
     public async ValueTask InitializeAsync()
@@ -25,7 +23,6 @@ public sealed class DataProtectionTests : IAsyncLifetime
     public ValueTask DisposeAsync()
     {
         _instances.ForEach(static instance => instance.Dispose());
-        _warnings.Dispose();
         return _cluster.DisposeAsync();
     }
 
@@ -103,14 +100,15 @@ public sealed class DataProtectionTests : IAsyncLifetime
     {
         await using var pair = await PatientCluster.StartAsync(new CoterieClusterOptions { Nodes = 2, InMemory = true, Keyspace = "k" });
         await pair.ExecuteScriptAsync("CREATE KEYSPACE k WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 2}");
-        var earlier = Start(static keys => keys.PersistKeysToCoterie("shop"), $"{pair.ConnectionString};Timeout=90");
+        var earlier = Start(static keys => keys.PersistKeyRingToCoterie("shop"), $"{pair.ConnectionString};Timeout=90");
         KeysOf(earlier).CreateNewKey(DateTimeOffset.UtcNow, DateTimeOffset.UtcNow.AddDays(1));
         await pair.Nodes[1].KillAsync();
         await pair.WaitUntilSettledAsync();
 
         var (connection, triedNext) = ($"{pair.ConnectionString};Timeout=2;Consistency=One", false);
-        var shop = Start(keys => keys.PersistKeysToCoterie("shop").AddKeyEscrowSink(new BeforeStore(() => triedNext = true)), connection);
-        var bank = Start(static keys => keys.PersistKeysToCoterie("bank"), connection);
+        var shop = Start(
+            keys => keys.PersistKeyRingToCoterie("shop").AddKeyEscrowSink(new BeforeStore(() => triedNext = true)), connection);
+        var bank = Start(static keys => keys.PersistKeyRingToCoterie("bank"), connection);
 
         await Processes.Fixtures.Until.TrueAsync("it has a key", () => Record.Exception(() => ProtectorOf(shop).Protect("tea")) is null);
         Assert.True(triedNext);
@@ -118,30 +116,15 @@ public sealed class DataProtectionTests : IAsyncLifetime
         Assert.IsAssignableFrom<Clients.CoterieException>(failure.InnerException);
     }
 
-    [Theory]
-    [InlineData(null, 0)]
-    [InlineData("shop", 0)]
-    [InlineData("store", 1)]
-    public void PersistKeysToCoterie_sets_the_name_and_warns_if_another_was_set(string? name, int warnings)
-    {
-        var cookie = ProtectorOf(Start("shop")).Protect("tea");
-
-        var instance = Start(keys => (name is null ? keys : keys.SetApplicationName(name)).PersistKeysToCoterie("shop"));
-
-        Assert.Equal("tea", ProtectorOf(instance).Unprotect(cookie));
-        Assert.Equal(warnings, _warnings.Lines.Count);
-        Assert.All(_warnings.Lines, static line => Assert.Matches("'store'.*'shop'.*PersistKeyRingToCoterie", line));
-    }
-
     [Fact]
-    public void PersistKeyRingToCoterie_keeps_the_name()
+    public void Applications_that_share_a_ring_do_not_accept_the_cookies_of_each_other()
     {
-        var cookie = ProtectorOf(Start(static keys => keys.PersistKeysToCoterie("shop").SetApplicationName("store"))).Protect("tea");
+        var cookie = ProtectorOf(Named("store")).Protect("tea");
 
-        var instance = Start(static keys => keys.SetApplicationName("store").PersistKeyRingToCoterie("shop"));
+        Assert.Equal("tea", ProtectorOf(Named("store")).Unprotect(cookie));
+        Assert.Throws<CryptographicException>(() => ProtectorOf(Named("admin")).Unprotect(cookie));
 
-        Assert.Equal("tea", ProtectorOf(instance).Unprotect(cookie));
-        Assert.Empty(_warnings.Lines);
+        ServiceProvider Named(string name) => Start(keys => keys.SetApplicationName(name).PersistKeyRingToCoterie("shop"));
     }
 
     private static IKeyManager KeysOf(IServiceProvider instance) => instance.GetRequiredService<IKeyManager>();
@@ -153,17 +136,16 @@ public sealed class DataProtectionTests : IAsyncLifetime
 
     /// <summary>Starts an instance that runs the action after it has found no key, and before it stores its own.</summary>
     private ServiceProvider StartWithRace(Action action) =>
-        Start(keys => keys.PersistKeysToCoterie("shop").AddKeyEscrowSink(new BeforeStore(action)));
+        Start(keys => keys.SetApplicationName("shop").PersistKeyRingToCoterie("shop").AddKeyEscrowSink(new BeforeStore(action)));
 
     private ServiceProvider Start(string application, string settings = "Timeout=90") =>
-        Start(keys => keys.PersistKeysToCoterie(application), $"{_cluster.ConnectionString};{settings}");
+        Start(keys => keys.SetApplicationName(application).PersistKeyRingToCoterie(application), $"{_cluster.ConnectionString};{settings}");
 
     private ServiceProvider Start(Action<IDataProtectionBuilder> configure, string? connection = null)
     {
         var services = new ServiceCollection()
             .AddSingleton(_ => new Clients.CoterieClient(connection ?? $"{_cluster.ConnectionString};Timeout=90"))
-            .AddSingleton<IHostEnvironment>(new HostingEnvironment { ContentRootPath = "/app" })
-            .AddLogging(logging => logging.AddProvider(_warnings).AddFilter("Microsoft", LogLevel.None));
+            .AddSingleton<IHostEnvironment>(new HostingEnvironment { ContentRootPath = "/app" });
         configure(services.AddDataProtection());
         _instances.Add(services.BuildServiceProvider());
         return _instances[^1];
@@ -177,23 +159,5 @@ public sealed class DataProtectionTests : IAsyncLifetime
         public void Store(Guid keyId, XElement element) =>
             (_run ??= Task.Factory.StartNew(action, default, TaskCreationOptions.LongRunning, TaskScheduler.Default))
                 .GetAwaiter().GetResult();
-    }
-
-    private sealed class Warnings : ILoggerProvider, ILogger
-    {
-        public List<string> Lines { get; } = [];
-
-        public ILogger CreateLogger(string categoryName) => this;
-
-        public IDisposable? BeginScope<TState>(TState state) where TState : notnull => null;
-
-        public bool IsEnabled(LogLevel logLevel) => logLevel == LogLevel.Warning;
-
-        public void Log<TState>(LogLevel level, EventId id, TState state, Exception? error, Func<TState, Exception?, string> format) =>
-            Lines.Add(format(state, error));
-
-        public void Dispose()
-        {
-        }
     }
 }

@@ -22,7 +22,7 @@ public sealed class SubscriptionServiceTests
         var builder = Microsoft.Extensions.Hosting.Host.CreateEmptyApplicationBuilder(null);
         builder.Configuration["ConnectionStrings:db"] = $"{cluster.ConnectionString};Timeout=90;Connection Timeout=60";
         builder.Services.AddCoterie("db").AddSingleton(refused)
-            .AddSingleton(services => new EventStore<int>(services.GetRequiredService<CoterieClient>(), json))
+            .AddSingleton(services => new EventStore<int>(services.GetRequiredService<CoterieClient>(), json, "events"))
             .AddCoterieSubscription<int, Handler>(
                 "sums", (store, name) => new(store, name) { Interval = often, ResumeInterval = often, StartsFromNow = true });
         using var host = builder.Build();

@@ -32,17 +32,16 @@ public sealed class CartTests(Database database) : IAsyncLifetime
     [Fact]
     public async Task A_checkout_writes_the_order_and_leaves_what_was_added_since_the_cart_was_read()
     {
-        var orders = await database.TableAsync("(customer text PRIMARY KEY, items map<text, int>)");
         await AddAsync(_laptop, "tea", 2);
         await AddAsync(_laptop, "cocoa");
         var seen = JsonSerializer.Deserialize<Cart>(JsonSerializer.Serialize(await ReadAsync()))!;
         await AddAsync(_phone, "coffee");
         await AddAsync(_phone, "tea");
 
-        await _phone.CheckOutAsync(seen, [$"INSERT INTO {orders} (customer, items) VALUES ({_customer}, {seen.Quantities})"], Cancel);
+        var order = await OrderAsync(seen);
 
         Assert.Equal("coffee 1, tea 1", await ContentsAsync());
-        Assert.Equal(seen.Quantities, await database.Client.QueryFirstOrDefaultAsync<SortedDictionary<string, int>>($"SELECT items FROM {orders}", Cancel));
+        Assert.Equal(seen.Quantities, order!.Cart.Quantities);
     }
 
     [Fact]
@@ -112,7 +111,7 @@ public sealed class CartTests(Database database) : IAsyncLifetime
         await AddAsync(_laptop, "cocoa");
         Assert.Equal($"cocoa 1, tea {CartStore.QuantityMax}", await ContentsAsync());
 
-        await _laptop.CheckOutAsync(await ReadAsync(), [], Cancel);
+        await OrderAsync(await ReadAsync());
         Assert.Equal("", await ContentsAsync());
     }
 
@@ -143,6 +142,13 @@ public sealed class CartTests(Database database) : IAsyncLifetime
     }
 
     private Task AddAsync(CartStore device, string sku, int quantity = 1) => device.AddAsync(_customer, sku, quantity, cancellationToken: Cancel);
+
+    private async Task<CartOrder?> OrderAsync(Cart seen)
+    {
+        var store = new CartStore(database.Client) { OrdersTable = "cart_orders" };
+        await store.CreateTableAsync(Cancel);
+        return await store.PlaceOrderAsync(seen, Guid.NewGuid(), cancellationToken: Cancel);
+    }
 
     private Task<Cart> ReadAsync() => _laptop.ReadAsync(_customer, Cancel);
 

@@ -103,7 +103,6 @@ public sealed class OrderTests(Database database) : IAsyncLifetime
         var wrong = new CartStore(database.Client, "placing") { OrdersTable = $"{expiring}".Trim('"') };
 
         await Assert.ThrowsAsync<InvalidOperationException>(() => wrong.CreateTableAsync());
-        await Assert.ThrowsAsync<InvalidOperationException>(() => _carts.CheckOutAsync(seen, []));
         await Assert.ThrowsAsync<InvalidOperationException>(() => new CartStore(database.Client, "placing").PlaceOrderAsync(seen, _id));
     }
 

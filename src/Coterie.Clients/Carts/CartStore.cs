@@ -158,26 +158,6 @@ public sealed class CartStore(CoterieClient db, string table = "carts", RequestO
         }
     }
 
-    /// <summary>
-    /// Removes all lines that were read, and writes the order, in one logged batch. It needs no majority, so two devices can order the same
-    /// lines; <see cref="PlaceOrderAsync"/> prevents that.
-    /// </summary>
-    /// <param name="seen">The cart as it was read. If it is empty, nothing is written.</param>
-    /// <param name="order">Writes to leaderless tables, without conditions.</param>
-    /// <param name="cancellationToken">Cancels the wait.</param>
-    /// <exception cref="InvalidOperationException">The store has an <see cref="OrdersTable"/>, whose claims this would bypass.</exception>
-    public Task CheckOutAsync(Cart seen, IEnumerable<CqlStatement> order, CancellationToken cancellationToken = default)
-    {
-        if (OrdersTable is not null)
-        {
-            throw new InvalidOperationException($"A store with an {nameof(OrdersTable)} checks out with {nameof(PlaceOrderAsync)}");
-        }
-
-        return seen.Lines.Count == 0
-            ? Task.CompletedTask
-            : db.ExecuteAsync(CqlStatement.Batch([.. order, .. DeleteAll(seen)]), _options, cancellationToken);
-    }
-
     /// <summary>Derives a unit's id. It keeps the first half of the addition's id, so that lines sort by time if those ids do.</summary>
     private static Guid LineOf(Guid addition, int unit)
     {

@@ -29,6 +29,9 @@ public sealed record SnapshotPolicy<TState>(string Name, int Shape, JsonTypeInfo
         init => field = value > 0 ? value : throw new ArgumentOutOfRangeException(nameof(Every), value, "It must be at least 1");
     } = 100;
 
-    /// <summary>The key of the snapshot's row. Each shape has its own, so that two versions of a service can run side by side.</summary>
-    internal Guid Key => new(SHA256.HashData(Encoding.UTF8.GetBytes($"{(uint)Shape} {Name}")).AsSpan(0, 16), bigEndian: true);
+    /// <summary>
+    /// The key of the snapshot's row. Each shape has its own, so that two versions of a service can run side by side. The prefix leaves out
+    /// the snapshots of clients before 0.14.0, which may lack a part of the state.
+    /// </summary>
+    internal Guid Key => new(SHA256.HashData(Encoding.UTF8.GetBytes($"whole {(uint)Shape} {Name}")).AsSpan(0, 16), bigEndian: true);
 }

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
@@ -12,29 +11,30 @@ namespace Coterie.Clients.Events;
 public delegate void EventUpgrade(string? storedName, JsonObject json);
 
 /// <summary>Converts events to JSON and back.</summary>
-/// <param name="onReadDifferently">
-/// Called once for a type whose events are stored whole, but read with other values. They are not refused, because a computed property
-/// looks the same as a missing setter.
-/// </param>
-internal sealed class EventCodec<T>(
-    JsonTypeInfo<T> json, IReadOnlyDictionary<string, string>? formerNames, EventUpgrade? upgrade, Action<Type> onReadDifferently)
+internal sealed class EventCodec<T>(JsonTypeInfo<T> json, IReadOnlyDictionary<string, string>? formerNames, EventUpgrade? upgrade)
 {
-    private readonly ConcurrentDictionary<Type, bool> _reported = [];
     private readonly string _nameProperty = json.PolymorphismOptions?.TypeDiscriminatorPropertyName ?? "$type";
+    private readonly JsonEdit _edit = new(json.Options.PropertyNameCaseInsensitive);
 
-    /// <exception cref="ArgumentException">The event is null, or it or a part of it would not be read as its own type.</exception>
+    /// <summary>The contract for JSON that has a type's name after other members. Changes made to the given one are not in it.</summary>
+    private JsonTypeInfo<T> AnyOrder =>
+        field ??= new JsonSerializerOptions(json.Options) { AllowOutOfOrderMetadataProperties = true }.GetTypeInfo<T>();
+
+    /// <exception cref="ArgumentException">The event is null, or would not be read as it is now.</exception>
     public string Serialize(T data)
     {
         var text = JsonSerializer.Serialize(data ?? throw new ArgumentException("An event must not be null"), json);
-        if (JsonLosses.InWriting(data, json) is { } loss)
+        if (JsonLosses.InTypes(data, json) is { } loss)
         {
             throw Refusal($"would lose content: {loss}");
         }
 
         T read;
+        string again;
         try
         {
             read = Deserialize(text)!;
+            again = JsonSerializer.Serialize(read, json);
         }
         catch (Exception e)
         {
@@ -53,9 +53,10 @@ internal sealed class EventCodec<T>(
             throw Refusal($"would lose content: {field}");
         }
 
-        if (!IsWrittenAs(read, text) && _reported.TryAdd(data.GetType(), true))
+        if (again != text && JsonEdit.FindDifference(Parse(text), Parse(again)) is { } path)
         {
-            onReadDifferently(data.GetType());
+            throw Refusal($"would be read with another value at {path}. A property needs a public setter, a constructor parameter or "
+                + "JsonInclude to be read. One that is computed from the time needs JsonIgnore");
         }
 
         return text;
@@ -63,9 +64,41 @@ internal sealed class EventCodec<T>(
         ArgumentException Refusal(string why, Exception? cause = null) => new($"An event of the type {data.GetType()} {why}", cause);
     }
 
-    /// <summary>Returns the path of a stored value that the event's type does not read, so that rewriting it would drop it.</summary>
-    public string? UnreadValueOf(EventRow row) =>
-        JsonLosses.InReading(Upgraded(row.Data!), JsonSerializer.SerializeToNode(Map(row).Data, json));
+    /// <summary>Returns the row with the changes that a function makes to its event. All other stored values stay.</summary>
+    /// <exception cref="InvalidOperationException">The type does not read a stored value that may have to go, or a changed one.</exception>
+    public EventRow Mask(EventRow row, Func<StoredEvent<T>, StoredEvent<T>?> mask)
+    {
+        // The function may change the event in place, so it is written first.
+        var read = Map(row);
+        var (before, metadataBefore) = (NodeOf(read.Data), read.Metadata.ToNode());
+        if (mask(read) is not { } masked)
+        {
+            return row;
+        }
+
+        // An upgrade may have left the original of a masked value under its former name.
+        var (original, stored) = (Parse(row.Data!), Upgraded(row.Data!));
+        if (_edit.FindUnread(stored, before, countsUnknown: !JsonNode.DeepEquals(original, stored)) is { } path)
+        {
+            throw Refusal($"its type does not read {path}. Let the type read it, or remove it in the store's Upgrade");
+        }
+
+        var after = NodeOf(masked.Data);
+        var edited = NameOf(before) == NameOf(after) ? _edit.Apply(stored, before, after) : after;
+        var text = edited?.ToJsonString() ?? "null";
+        if (JsonLosses.InTypes(masked.Data, json) is not null || !JsonEdit.IsShownBy(NodeOf(Deserialize(text)!), before, after))
+        {
+            throw Refusal("the event that the function has returned would be read with other values");
+        }
+
+        return row with
+        {
+            Data = JsonNode.DeepEquals(original, edited) ? row.Data : text,
+            EventMetadata = masked.Metadata.ApplyTo(row.EventMetadata, metadataBefore),
+        };
+
+        InvalidOperationException Refusal(string why) => new($"Version {row.Version} of the stream {row.Stream} cannot be masked: {why}");
+    }
 
     /// <exception cref="JsonException">The event cannot be read. The message names its stream and its version.</exception>
     public StoredEvent<T> Map(EventRow row) => Reading(row, () =>
@@ -109,25 +142,27 @@ internal sealed class EventCodec<T>(
         return names.Count > 0 ? names : throw new ArgumentException($"{typeof(T).Name} has no JsonDerivedType with a name for {type}");
     }
 
-    private bool IsWrittenAs(T data, string text)
+    private T? Deserialize(string text)
     {
+        text = formerNames?.Count > 0 || upgrade is not null ? Upgraded(text)?.ToJsonString() ?? text : text;
         try
         {
-            return JsonSerializer.Serialize(data, json) == text;
+            return JsonSerializer.Deserialize(text, json);
         }
-        catch (Exception)
+        catch (Exception e) when (e is JsonException or NotSupportedException && json.Options.TypeInfoResolver is not null)
         {
-            // A computed property needs a value that was not read.
-            return false;
+            return JsonSerializer.Deserialize(text, AnyOrder);
         }
     }
 
-    private T? Deserialize(string text) =>
-        formerNames?.Count > 0 || upgrade is not null ? Upgraded(text).Deserialize(json) : JsonSerializer.Deserialize(text, json);
+    /// <remarks>The serializer's own nodes would ignore the case of names if its options do.</remarks>
+    private JsonNode? NodeOf(T data) => Parse(JsonSerializer.Serialize(data, json));
+
+    private JsonNode? Parse(string text) => JsonNode.Parse(text, documentOptions: new() { MaxDepth = json.Options.MaxDepth });
 
     private JsonNode? Upgraded(string text)
     {
-        var node = JsonNode.Parse(text, documentOptions: new() { MaxDepth = json.Options.MaxDepth });
+        var node = Parse(text);
         if (node is not JsonObject members)
         {
             return node;
@@ -140,15 +175,6 @@ internal sealed class EventCodec<T>(
         }
 
         upgrade?.Invoke(storedName, members);
-
-        // The serializer needs the name first.
-        if (members.IndexOf(_nameProperty) is > 0 and var index)
-        {
-            var moved = members[index];
-            members.RemoveAt(index);
-            members.Insert(0, _nameProperty, moved);
-        }
-
         return members;
     }
 

@@ -3,7 +3,6 @@ using System.Runtime.InteropServices;
 using System.Text.Json.Serialization.Metadata;
 using Coterie.Clients.Connections;
 using Coterie.Clients.Feeds;
-using Coterie.Clients.Requests;
 
 namespace Coterie.Clients.Events;
 
@@ -13,9 +12,9 @@ namespace Coterie.Clients.Events;
 /// <typeparam name="T">The base type of the events. Name its derived types with <c>JsonDerivedType</c> attributes.</typeparam>
 /// <param name="db">The client. The table is in its default keyspace.</param>
 /// <param name="json">Converts the events, such as a property of a <c>JsonSerializerContext</c>.</param>
-/// <param name="table">The table's name. Give each kind of event its own.</param>
+/// <param name="table">The table's name. Stores with the same table share their streams, so give each kind of event its own.</param>
 /// <param name="options">The timeout of all requests, and the level of reads. By default they use QUORUM, and see every append.</param>
-public sealed class EventStore<T>(CoterieClient db, JsonTypeInfo<T> json, string table = "events", RequestOptions? options = null)
+public sealed class EventStore<T>(CoterieClient db, JsonTypeInfo<T> json, string table, RequestOptions? options = null)
     : IEventStore<T>
 {
     /// <summary>The most events of one append.</summary>
@@ -45,7 +44,7 @@ public sealed class EventStore<T>(CoterieClient db, JsonTypeInfo<T> json, string
 
     internal EventTable Table => field ??= new EventTable(db, new CqlName(table), _reads);
 
-    internal EventCodec<T> Codec => field ??= new EventCodec<T>(json, FormerNames, Upgrade, db.Runner.Topology.Log.ReadDifferently);
+    internal EventCodec<T> Codec => field ??= new EventCodec<T>(json, FormerNames, Upgrade);
 
     internal StreamAppender Appender => field ??= new StreamAppender(db, Table, table);
 

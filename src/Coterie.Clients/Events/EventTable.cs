@@ -111,6 +111,10 @@ internal sealed class EventTable(CoterieClient db, CqlName table, RequestOptions
             new() { Consistency = Consistency.Quorum, Timeout = options.Timeout, PageSize = count },
             cancellationToken);
 
+    /// <summary>Returns the events and markers after a version, even if some between them have been deleted.</summary>
+    public IAsyncEnumerable<EventRow> RowsAfterAsync(string stream, long version, CancellationToken cancellationToken) =>
+        db.QueryAsync<EventRow>(Select(new StreamSlice(stream, version + 1)), Serial, cancellationToken);
+
     /// <summary>Returns consecutive events and markers. Only the marker of an erasure may follow a gap, and nothing follows it.</summary>
     /// <remarks>Replicas answer at different moments, so their merged rows can have a gap. The read then continues at SERIAL.</remarks>
     /// <exception cref="InvalidDataException">Events have been deleted.</exception>

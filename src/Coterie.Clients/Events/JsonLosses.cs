@@ -1,83 +1,69 @@
 using System.Collections;
+using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
-using System.Runtime.CompilerServices;
 using System.Text.Json;
-using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 
 namespace Coterie.Clients.Events;
 
-/// <summary>Finds what System.Text.Json leaves out without an error.</summary>
+/// <summary>Finds the parts of an event that System.Text.Json leaves out without an error.</summary>
 internal static class JsonLosses
 {
-    /// <summary>Describes a part of the value that its JSON would not hold; null if none is found.</summary>
-    public static string? InWriting(object? value, JsonTypeInfo declared)
+    private static readonly ConcurrentDictionary<(Type, JsonTypeInfoKind), FieldInfo[]> HiddenFields = [];
+
+    /// <summary>Describes a part of the value that is written as its base type; null if there is none.</summary>
+    public static string? InTypes(object? value, JsonTypeInfo declared) => (
+        from part in PartsOf(value, value, declared)
+        let type = part.Value.GetType()
+        where part.Info.Kind == JsonTypeInfoKind.Object && type != (Nullable.GetUnderlyingType(part.Info.Type) ?? part.Info.Type)
+        select $"{part.Info.Type.Name} needs the attribute [JsonDerivedType(typeof({type.Name}), \"name\")]").FirstOrDefault();
+
+    /// <summary>Describes a field that is not written, and so has another value after reading; null if none is found.</summary>
+    public static string? InFields(object? value, object? read, JsonTypeInfo declared) => (
+        from part in PartsOf(value, read, declared)
+        where part.Value.GetType() == part.Read?.GetType()
+        from field in HiddenFields.GetOrAdd((part.Value.GetType(), part.Info.Kind), FindHiddenFields)
+        where !(field.IsPublic && part.Info.Options.IncludeFields) && Differ(field.GetValue(part.Value), field.GetValue(part.Read), field)
+        select $"{part.Value.GetType().Name}.{Fields.NameOf(field)} is not stored. Make it a public property, or give it JsonInclude or "
+            + "JsonIgnore. A tuple needs the option IncludeFields").FirstOrDefault();
+
+    /// <remarks>Two objects in a private field, such as locks, count as equal. A constructor has made them, or one would be null.</remarks>
+    private static bool Differ(object? one, object? other, FieldInfo field) => !Equals(one, other) && (one, other) switch
     {
-        foreach (var (part, info) in ObjectsIn(value, declared))
-        {
-            if (part.GetType() != (Nullable.GetUnderlyingType(info.Type) ?? info.Type))
-            {
-                return $"{info.Type.Name} needs the attribute [JsonDerivedType(typeof({part.GetType().Name}), \"name\")]";
-            }
-
-            if (part is ITuple && !PartsOf(part, info).Any())
-            {
-                return "a tuple has fields, which need the option IncludeFields";
-            }
-        }
-
-        return null;
-    }
-
-    /// <summary>Describes a public field that is not written, and so has another value after reading; null if none is found.</summary>
-    public static string? InFields(object? value, object? read, JsonTypeInfo declared) =>
-        UnwrittenFields(value, declared).Zip(UnwrittenFields(read, declared))
-            .Where(static pair => !AreEqual(pair.First.Value, pair.Second.Value))
-            .Select(static pair => $"the field {pair.First.Name} needs to be a property, or to have JsonInclude or JsonIgnore")
-            .FirstOrDefault();
-
-    /// <summary>Returns the path of a stored value that is missing or empty after it was read and written again; null if none is.</summary>
-    public static string? InReading(JsonNode? stored, JsonNode? again) => (stored, again) switch
-    {
-        (JsonObject members, JsonObject others) => members.Select(one => InReading(one.Value, others[one.Key])).Max(),
-        (JsonArray items, JsonArray { Count: > 0 } others) => items.Zip(others, InReading).Max(),
-        _ => IsEmpty(again) && !IsEmpty(stored) ? stored!.GetPath() : null,
+        (null or IComparable, _) or (_, null) => true,
+        (IEnumerable items, IEnumerable others) => items.Cast<object?>().Count() != others.Cast<object?>().Count()
+            || items.Cast<object?>().Zip(others.Cast<object?>()).Any(pair => Differ(pair.First, pair.Second, field)),
+        _ => field.IsPublic,
     };
 
-    private static bool AreEqual(object? one, object? other) => Equals(one, other)
-        || (one is IEnumerable items && other is IEnumerable others && items.Cast<object?>().SequenceEqual(others.Cast<object?>()));
+    /// <summary>Returns the fields without an attribute or a public property. A collection's properties are not written.</summary>
+    [UnconditionalSuppressMessage("Trimming", "IL2075", Justification = "A member whose metadata was trimmed is only not checked")]
+    private static FieldInfo[] FindHiddenFields((Type Type, JsonTypeInfoKind Kind) of) =>
+    [
+        .. from field in Fields.Of(of.Type)
+           let property = field.Name.EndsWith("BackingField", StringComparison.Ordinal)
+               ? field.DeclaringType!.GetProperty(Fields.NameOf(field), Fields.Declared)
+               : null
+           let member = (MemberInfo?)property ?? field
+           where (field.IsPublic || !Fields.IsOfFramework(field.DeclaringType!))
+               && !(property?.GetMethod?.IsPublic == true && of.Kind == JsonTypeInfoKind.Object)
+               && !member.IsDefined(typeof(JsonIncludeAttribute)) && !member.IsDefined(typeof(JsonIgnoreAttribute))
+           select field,
+    ];
 
-    private static bool IsEmpty(JsonNode? node) => node?.ToJsonString() is null or "0" or "false" or "\"\"" or "[]" or "{}";
+    private static JsonTypeInfo? InfoOf(Type? type, JsonSerializerOptions options) =>
+        type is not null && options.TryGetTypeInfo(Nullable.GetUnderlyingType(type) ?? type, out var info) ? info : null;
 
-    private static JsonTypeInfo? InfoOf(Type type, JsonSerializerOptions options) =>
-        options.TryGetTypeInfo(Nullable.GetUnderlyingType(type) ?? type, out var info) ? info : null;
-
-    [UnconditionalSuppressMessage("Trimming", "IL2075", Justification = "A field whose metadata was trimmed is only not checked")]
-    private static IEnumerable<(string Name, object? Value)> UnwrittenFields(object? value, JsonTypeInfo declared)
-    {
-        foreach (var (part, info) in ObjectsIn(value, declared))
-        {
-            foreach (var field in part.GetType().GetFields(BindingFlags.Public | BindingFlags.Instance))
-            {
-                if (!info.Options.IncludeFields && !field.IsDefined(typeof(JsonIncludeAttribute))
-                    && !field.IsDefined(typeof(JsonIgnoreAttribute)))
-                {
-                    yield return ($"{part.GetType().Name}.{field.Name}", field.GetValue(part));
-                }
-            }
-        }
-    }
-
-    /// <summary>Returns each part of a value that is written as a JSON object, with the contract by which it is written.</summary>
-    private static IEnumerable<(object Part, JsonTypeInfo Info)> ObjectsIn(object? value, JsonTypeInfo declared)
+    /// <summary>Returns each object and collection of a value, with its counterpart after reading, and its contract.</summary>
+    private static IEnumerable<(object Value, object? Read, JsonTypeInfo Info)> PartsOf(object? value, object? read, JsonTypeInfo declared)
     {
         var seen = new HashSet<object>(ReferenceEqualityComparer.Instance);
-        var left = new Stack<(object? Value, JsonTypeInfo? Declared)>([(value, declared)]);
+        var left = new Stack<(object? Value, object? Read, JsonTypeInfo? Declared)>([(value, read, declared)]);
         while (left.TryPop(out var next))
         {
-            if (next is not ({ } part, { Kind: not JsonTypeInfoKind.None } info) || !seen.Add(part))
+            if (next is not ({ } part, var other, { Kind: not JsonTypeInfoKind.None } info) || !seen.Add(part))
             {
                 continue;
             }
@@ -88,32 +74,30 @@ internal static class JsonLosses
                 info = InfoOf(type, info.Options) ?? info;
             }
 
-            if (info.Kind == JsonTypeInfoKind.Object)
-            {
-                yield return (part, info);
-            }
-
-            foreach (var inner in PartsOf(part, info))
+            yield return (part, other, info);
+            foreach (var inner in info.Kind == JsonTypeInfoKind.Object ? PropertiesOf(part, other, info) : ElementsOf(part, other, info))
             {
                 left.Push(inner);
             }
         }
     }
 
-    private static IEnumerable<(object? Value, JsonTypeInfo? Declared)> PartsOf(object value, JsonTypeInfo info)
-    {
-        if (info.Kind == JsonTypeInfoKind.Object)
-        {
-            return
-                from property in info.Properties
-                where property is { Get: not null, CustomConverter: null }
-                select (property.Get!(value), InfoOf(property.PropertyType, info.Options));
-        }
+    private static IEnumerable<(object?, object?, JsonTypeInfo?)> PropertiesOf(object value, object? read, JsonTypeInfo info) =>
+        from property in info.Properties
+        where property is { Get: not null, CustomConverter: null }
+        select (
+            property.Get!(value),
+            read?.GetType() == value.GetType() ? property.Get!(read) : null,
+            InfoOf(property.PropertyType, info.Options));
 
-        var elements = info.Kind == JsonTypeInfoKind.Dictionary ? (value as IDictionary)?.Values : value as IEnumerable;
-        var each = info.ElementType is { } type ? InfoOf(type, info.Options) : null;
-        return elements is not null && each is { Kind: not JsonTypeInfoKind.None }
-            ? elements.Cast<object?>().Select(element => (element, (JsonTypeInfo?)each))
-            : [];
-    }
+    private static IEnumerable<(object?, object?, JsonTypeInfo?)> ElementsOf(object value, object? read, JsonTypeInfo info) =>
+        (value, read, InfoOf(info.ElementType, info.Options)) switch
+        {
+            (_, _, null or { Kind: JsonTypeInfoKind.None }) => [],
+            (IDictionary entries, IDictionary others, var each) =>
+                entries.Keys.Cast<object>().Select(key => (entries[key], others.Contains(key) ? others[key] : null, (JsonTypeInfo?)each)),
+            (IEnumerable items, IEnumerable others, var each) when info.Kind == JsonTypeInfoKind.Enumerable =>
+                items.Cast<object?>().Zip(others.Cast<object?>(), (item, other) => (item, other, (JsonTypeInfo?)each)),
+            _ => [],
+        };
 }

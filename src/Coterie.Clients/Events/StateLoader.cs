@@ -83,15 +83,9 @@ internal sealed class StateLoader<T>(EventTable table, EventCodec<T> codec, ILog
                 throw new JsonException($"It has {json.Length} characters, and the limit is {SnapshotLengthMax}");
             }
 
-            var read = JsonSerializer.Deserialize(json, policy.Json)!;
-            if ((JsonLosses.InWriting(state, policy.Json) ?? JsonLosses.InFields(state, read, policy.Json)) is { } loss)
+            if (StateComparison.FindDifference(state, JsonSerializer.Deserialize(json, policy.Json)) is { } difference)
             {
-                throw new JsonException($"It would lose content: {loss}");
-            }
-
-            if (json == "{}" || read?.GetType() != state?.GetType() || JsonSerializer.Serialize(read!, policy.Json) != json)
-            {
-                throw new JsonException("It would be read with other values. Does a property lack a setter?");
+                throw new JsonException(difference);
             }
 
             await table.TryStoreSnapshotAsync(stream, policy.Key, new(version, json), cancellationToken);

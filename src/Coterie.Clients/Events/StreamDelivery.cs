@@ -25,6 +25,9 @@ internal sealed class StreamDelivery<T>(EventSubscription<T> subscription, Event
     /// <summary>Positions that were stored from here, to save their reads. One that is outdated only makes events repeat.</summary>
     private readonly ConcurrentDictionary<string, StreamPosition> _known = [];
 
+    /// <summary>For parked streams, the version up to which their maskings have been announced.</summary>
+    private readonly Dictionary<string, long> _announced = [];
+
     public ParkedStreams Parked { get; } = new(shards, subscription.MaxParked, subscription.ResumePauses, subscription.Time);
 
     /// <inheritdoc cref="RebuildRecord.Since"/>
@@ -50,12 +53,37 @@ internal sealed class StreamDelivery<T>(EventSubscription<T> subscription, Event
         var handled = subscription.Includes(stream)
             ? await HandleAsync(stream, position, Unhandled(stream, position, knownVersion: 0, stop), attemptsMax: 1, stop)
             : long.MaxValue;
-        if (handled is not null)
+        if (handled is null)
         {
-            // Stop skipping the stream's records before its row in the table of parked streams is deleted. If the delete fails, the stream
-            // is merely resumed once more.
-            Parked.Remove(stream);
-            await _tables.UnparkAsync(stream, handled.Value, generation, stop);
+            await AnnounceMaskingsAsync(stream, stop);
+            return;
+        }
+
+        // Stop skipping the stream's records before its row in the table of parked streams is deleted. If the delete fails, the stream
+        // is merely resumed once more.
+        Parked.Remove(stream);
+        _announced.Remove(stream);
+        await _tables.UnparkAsync(stream, handled.Value, generation, stop);
+    }
+
+    /// <summary>
+    /// Tells the handler of maskings that lie behind a parked event, so that a projection does not keep the data until that is mended. Such
+    /// a marker has the last handled version. With its own, a handler that stores versions would ignore the events before it.
+    /// </summary>
+    private async Task AnnounceMaskingsAsync(string stream, CancellationToken stop)
+    {
+        var handled = (await PositionAsync(stream, stop)).VersionIn(generation);
+        var after = Math.Max(handled, _announced.GetValueOrDefault(stream));
+        await foreach (var row in subscription.Events.RowsAfterAsync(stream, after, stop))
+        {
+            if (row.ToMarker() is { } marker && marker.MaskedVersions.Where(masked => masked <= handled).ToList() is [_, ..] versions
+                && await TryAsync(() => handlers.HandleAsync(marker with { Version = handled, MaskedVersions = versions }, stop), 1, stop)
+                    is not null)
+            {
+                return;
+            }
+
+            _announced[stream] = row.Version!.Value;
         }
     }
 

@@ -15,7 +15,7 @@ public enum MarkerKind
 
 /// <summary>A version of a stream for which a subscription gets no event.</summary>
 /// <param name="Stream">The stream's name.</param>
-/// <param name="Version">The position in the stream.</param>
+/// <param name="Version">The position in the stream. A masking behind a parked event first comes with the last handled one.</param>
 /// <param name="Kind">What has happened.</param>
 public sealed record StreamMarker(string Stream, long Version, MarkerKind Kind)
 {

@@ -32,7 +32,7 @@ internal sealed class StreamMasking<T>(EventStore<T> store, string stream, Func<
         var (changed, examined, length) = (new List<(EventRow Old, EventRow New)>(), _done, 0L);
         await foreach (var row in _table.ReadAsync(slice, _table.Quorum, cancellationToken))
         {
-            if (Masked(row) is var masked && masked != row)
+            if (row.IsEvent() && store.Codec.Mask(row, mask) is var masked && masked != row)
             {
                 length += masked.Data!.Length + (masked.EventMetadata?.Length ?? 0);
                 if (length > StepLength && changed.Count > 0)
@@ -61,23 +61,5 @@ internal sealed class StreamMasking<T>(EventStore<T> store, string stream, Func<
 
         _done = examined;
         return version;
-    }
-
-    private EventRow Masked(EventRow row)
-    {
-        if (!row.IsEvent() || mask(store.Codec.Map(row)) is not { } masked)
-        {
-            return row;
-        }
-
-        // Such a value may be personal data that must go, or a newer program's that must stay.
-        if (store.Codec.UnreadValueOf(row) is { } path)
-        {
-            throw new InvalidOperationException(
-                $"Masking version {row.Version} of the stream {stream} would drop {path}, which its type does not read. "
-                + "To keep it, add it to the type. To drop it, remove it in the store's Upgrade");
-        }
-
-        return row with { Data = store.Codec.Serialize(masked.Data), EventMetadata = masked.Metadata.ToJson() };
     }
 }

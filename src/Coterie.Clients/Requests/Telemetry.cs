@@ -146,9 +146,6 @@ internal static partial class Telemetry
     [LoggerMessage(16, LogLevel.Information, "These schema scripts are not run, because their names say that they undo others: {Scripts}")]
     public static partial void UndoScriptsLeftOut(this ILogger log, string scripts);
 
-    [LoggerMessage(17, LogLevel.Warning, "These schema scripts are not run, because of their subfolder or their ending: {Scripts}")]
-    public static partial void ScriptsNotRead(this ILogger log, string scripts);
-
     [LoggerMessage(14, LogLevel.Error, "The subscription {Subscription} has parked the stream {Stream} after version {Version}")]
     public static partial void StreamParked(this ILogger log, Exception error, string subscription, string stream, long version);
 
@@ -169,9 +166,6 @@ internal static partial class Telemetry
 
     [LoggerMessage(23, LogLevel.Warning, "The snapshot {Snapshot} of the stream {Stream} is not used: {Reason}")]
     public static partial void SnapshotNotUsed(this ILogger log, string snapshot, string stream, string reason);
-
-    [LoggerMessage(24, LogLevel.Warning, "An event of the type {Type} is read with other values than it has. Does a property lack a setter?")]
-    public static partial void ReadDifferently(this ILogger log, Type type);
 
     [LoggerMessage(5, LogLevel.Warning, "The server warns: {Warning}")]
     private static partial void ServerWarned(this ILogger log, string warning);

@@ -111,7 +111,7 @@ public sealed class ErasedBytesTests : IAsyncLifetime
 
     private static bool IsKept(string name) => name.StartsWith("kept", StringComparison.Ordinal);
 
-    private EventStore<Note> StoreOf(string keyspace) => new(_clients[keyspace], Json);
+    private EventStore<Note> StoreOf(string keyspace) => new(_clients[keyspace], Json, "events");
 
     /// <summary>Gives each stream an event, metadata and a snapshot, each with a secret of its own.</summary>
     private async Task AppendAsync(string when)

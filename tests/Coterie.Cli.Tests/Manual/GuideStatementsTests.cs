@@ -23,7 +23,7 @@ public sealed class GuideStatementsTests
 
         await using var db = new CoterieClient($"{cluster.ConnectionString};Default Keyspace=k;Timeout=90");
         var store = new EventStore<JsonElement>(
-            db, JsonSerializerOptions.Default.GetTypeInfo<JsonElement>());
+            db, JsonSerializerOptions.Default.GetTypeInfo<JsonElement>(), "events");
         var first = await store.ReadAsync("ann", 1, Cancel).SingleAsync(Cancel);
         Assert.Equal(1, await store.AppendAsync("ann", [first.Data], null, first.AppendId, Cancel));
         Assert.Equal(2, await store.AppendAsync("ann", [first.Data], expectedVersion: 1, null, Cancel));

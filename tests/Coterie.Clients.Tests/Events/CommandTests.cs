@@ -25,7 +25,7 @@ public sealed class CommandTests(Database database) : EventFixture(database, isL
     public async Task Commands_of_two_clients_are_decided_again_after_conflicts_and_count_once()
     {
         await using var db = new CoterieClient(Options);
-        var other = new EventStore<AccountEvent>(db, AccountJson.Default.AccountEvent);
+        var other = new EventStore<AccountEvent>(db, AccountJson.Default.AccountEvent, "events");
         var ids = Enumerable.Range(0, 20).Select(static _ => Guid.NewGuid()).ToArray();
         await PayAsync("a", 155);
 
@@ -83,7 +83,7 @@ public sealed class CommandTests(Database database) : EventFixture(database, isL
     public async Task A_command_on_a_long_stream_succeeds_although_another_client_appends_during_each_load()
     {
         await using var db = new CoterieClient(Options);
-        var (other, loads) = (new EventStore<AccountEvent>(db, AccountJson.Default.AccountEvent), 0);
+        var (other, loads) = (new EventStore<AccountEvent>(db, AccountJson.Default.AccountEvent, "events"), 0);
         await PayAsync("a", [13, .. new int[999]]);
 
         var result = await Store.ExecuteAsync("a", StoredBalance with { Apply = AppendAndApply }, static sum => [new Paid(-sum)]);
@@ -110,6 +110,7 @@ public sealed class CommandTests(Database database) : EventFixture(database, isL
         await LoadAsync(static () => (0, 0), static (state, _) => (state.Item1 + 1, 0));
         await LoadAsync(static () => new Stack<int>([1, 2]), static (state, _) => state);
         await LoadAsync(static () => new[] { (1, 2) }, static (state, _) => state);
+        await LoadAsync(static () => new HashSet<string>(StringComparer.OrdinalIgnoreCase), static (state, _) => state);
         await LoadAsync(static () => "", static (state, _) => state + new string('x', 600_000));
         Assert.Equal(0, await CountSnapshotsAsync("a"));
 

@@ -85,7 +85,7 @@ public abstract class ErasureTests(Database database, bool isLeaderBased) : Even
     public async Task A_load_that_races_with_a_masking_stores_no_snapshot(int events, int pageSize)
     {
         await PayAsync("a", [13, 2, .. new int[events - 2]]);
-        var paged = new EventStore<AccountEvent>(Db, AccountJson.Default.AccountEvent, options: new() { PageSize = pageSize });
+        var paged = new EventStore<AccountEvent>(Db, AccountJson.Default.AccountEvent, "events", new() { PageSize = pageSize });
 
         Assert.Equal((15, events), await paged.LoadAsync("a", StoredBalance with { Apply = MaskAndApply }));
         Assert.Equal((2, events + 1), await Store.LoadAsync("a", StoredBalance));

@@ -50,7 +50,7 @@ public sealed class EventContentTests(Database database) : EventFixture(database
     [Fact]
     public void A_filter_for_a_concrete_base_type_takes_its_events_although_they_have_no_name()
     {
-        var codec = new EventCodec<Order>(JsonOf<Order>(), null, null, _ => { });
+        var codec = new EventCodec<Order>(JsonOf<Order>(), null, null);
         EventRow[] rows = [RowOf(new Order()), RowOf(new RushOrder())];
 
         Assert.Equal(rows, Array.FindAll(rows, codec.FilterOf([typeof(Order)])));
@@ -60,32 +60,103 @@ public sealed class EventContentTests(Database database) : EventFixture(database
     }
 
     [Fact]
-    public void An_event_that_is_stored_whole_but_read_with_other_values_is_reported_once()
+    public async Task An_event_that_would_be_read_with_other_values_is_refused()
     {
-        var reported = new List<Type>();
-        var codec = new EventCodec<Lines>(JsonOf<Lines>(), null, null, reported.Add);
-        codec.Serialize(new Lines());
-        Assert.Empty(reported);
+        var error = await Assert.ThrowsAsync<ArgumentException>(() => AppendAsync(new Holder<Guarded>(Guarded.Of(shown: 5))));
+        Assert.Contains("$.Value.Shown", error.Message, StringComparison.Ordinal);
+        await Assert.ThrowsAsync<ArgumentException>(() => AppendAsync(Guarded.Of(hidden: 5)));
+        await Assert.ThrowsAsync<ArgumentException>(() => AppendAsync(Guarded.Of(inner: 5)));
+        await Assert.ThrowsAsync<ArgumentException>(() => AppendAsync(new Lines { All = { 1 } }));
+        await Assert.ThrowsAsync<ArgumentException>(() => AppendAsync(new Stamped("a")));
+        await Assert.ThrowsAsync<ArgumentException>(() => AppendAsync(new Stack<int>([1, 2])));
+        await Assert.ThrowsAsync<ArgumentException>(() => AppendAsync(new NotedList { Note = "lost" }));
 
-        codec.Serialize(new Lines { All = { 1 } });
-        codec.Serialize(new Lines { All = { 2 } });
-        Assert.Equal([typeof(Lines)], reported);
+        var shared = Guarded.Of(included: 5);
+        await AppendAsync(new Holder<Guarded[]>([shared, shared, Guarded.Of(included: 6)]));
+        await AppendAsync(new HashSet<string>(["a"], StringComparer.OrdinalIgnoreCase));
+        Assert.Equal(3, await AppendAsync(new NotedList { 1 }));
+    }
+
+    [Theory]
+    [InlineData("""{"Name":"ann","Id":"ID","New":0,"Seats":5}""", """{"Name":"***","Id":"ID","New":0,"Seats":5}""")]
+    [InlineData("""{"name":"ann","id":"ID","price":1.50}""", """{"name":"***","id":"ID","price":1.50}""")]
+    [InlineData(
+        """{"Name":"***","Parts":[{"Name":"gone","n":1},{"Name":"kept","n":2}]}""", """{"Name":"***","Parts":[{"Name":"kept","n":2}]}""")]
+    [InlineData(
+        """{"Name":"***","Parts":[{"Name":"ann","n":1},{"Name":"***","n":2}]}""",
+        """{"Name":"***","Parts":[{"Name":"***","n":1},{"Name":"***","n":2}]}""")]
+    public void Masking_changes_only_what_its_function_changes(string stored, string expected)
+    {
+        var id = $"{Guid.NewGuid()}";
+        var options = new JsonSerializerOptions(JsonSerializerOptions.Default) { PropertyNameCaseInsensitive = true };
+        options.MakeReadOnly();
+        var codec = new EventCodec<Stamped>(options.GetTypeInfo<Stamped>(), null, null);
+        var row = new EventRow("a", 1, Guid.Empty, DateTimeOffset.MinValue, stored.Replace("ID", id))
+        {
+            EventMetadata = """{"correlationId":7,"tenant":"n"}""",
+        };
+
+        var masked = codec.Mask(row, Mask);
+
+        Assert.Equal((expected.Replace("ID", id), """{"tenant":"n","causationId":"c"}"""), (masked.Data, masked.EventMetadata));
+        Assert.Equal(masked, codec.Mask(masked, Mask));
+
+        static StoredEvent<Stamped> Mask(StoredEvent<Stamped> one) => one with
+        {
+            Data = one.Data with
+            {
+                Name = "***",
+                Parts = one.Data.Parts?.Where(static part => part.Name != "gone")
+                    .Select(static part => part.Name == "ann" ? new Part("***") : part).ToArray(),
+            },
+            Metadata = one.Metadata with { CorrelationId = null, CausationId = "c" },
+        };
     }
 
     [Fact]
-    public async Task Masking_refuses_to_drop_a_value_that_the_type_does_not_read_unless_the_upgrade_removes_it()
+    public async Task Masking_refuses_to_leave_a_value_that_its_function_could_not_see_unless_the_upgrade_removes_it()
     {
-        await AppendJsonAsync("a", """{"$type": "paid", "Amount": 13, "Note": null, "Payer": "ann"}""");
-        var error = await Assert.ThrowsAsync<InvalidOperationException>(() => MaskAsync("a", 13));
-        Assert.Contains("$.Payer", error.Message, StringComparison.Ordinal);
+        await AppendJsonAsync("a", """{"$type": "paid", "Cents": 1300}""");
+        var error = await Assert.ThrowsAsync<InvalidOperationException>(() => MaskAsync(static (_, json) => json["Amount"] = 13));
+        Assert.Contains("$.Cents", error.Message, StringComparison.Ordinal);
 
-        var store = new EventStore<AccountEvent>(Db, AccountJson.Default.AccountEvent) { Upgrade = (_, json) => json.Remove("Payer") };
-        Assert.Equal(2, await store.MaskAsync("a", static stored => stored));
+        Assert.Equal(2, await MaskAsync(static (_, json) => json["Amount"] ??= json.Remove("Cents") ? 13 : 0));
         var data = await Db.QueryFirstOrDefaultAsync<string>($"SELECT data FROM events WHERE stream = 'a' AND version = 1");
-        Assert.Equal("""{"$type":"paid","Amount":13}""", data);
+        Assert.Equal("""{"$type":"paid","Amount":0}""", data);
 
-        await new EventStore<Lines>(Db, JsonOf<Lines>()).AppendAsync("b", [new Lines { All = { 1 } }]);
-        await Assert.ThrowsAsync<InvalidOperationException>(() => new EventStore<Lines>(Db, JsonOf<Lines>()).MaskAsync("b", one => one));
+        await AppendJsonAsync("b", """{"All": [1]}""");
+        var lines = new EventStore<Lines>(Db, JsonOf<Lines>(), "events");
+        await Assert.ThrowsAsync<InvalidOperationException>(() => lines.MaskAsync("b", one => one));
+
+        await AppendJsonAsync("c", """{"Name": "ann"}""");
+        var stamped = new EventStore<Stamped>(Db, JsonOf<Stamped>(), "events");
+        await Assert.ThrowsAsync<InvalidOperationException>(() => stamped.MaskAsync("c", one => one with { Data = new("***") }));
+
+        Task<long> MaskAsync(EventUpgrade upgrade) =>
+            new EventStore<AccountEvent>(Db, AccountJson.Default.AccountEvent, "events") { Upgrade = upgrade }
+                .MaskAsync("a", static stored => stored with { Data = new Paid(0) });
+    }
+
+    [Fact]
+    public async Task Events_of_other_drivers_are_read_in_any_order_of_keys()
+    {
+        await AppendJsonAsync("a", """{"Amount": 3, "$type": "paid"}""");
+        await AppendJsonAsync("b", """{"Value": [{"a": 1, "$type": "rush"}]}""");
+
+        Assert.Equal(new Paid(3), (await Store.ReadAsync("a").SingleAsync()).Data);
+        var nested = await new EventStore<Holder<Order[]>>(Db, JsonOf<Holder<Order[]>>(), "events").ReadAsync("b").SingleAsync();
+        Assert.IsType<RushOrder>(Assert.Single(nested.Data.Value));
+    }
+
+    [Theory]
+    [InlineData("""{"headers": {"n": 1, "none": null, "n": [true]}, "correlationId": 17, "other": {}}""", "17 [n, [true]]")]
+    [InlineData("""{"correlationId": "a", "headers": []}""", "a ")]
+    [InlineData("[1]", " ")]
+    [InlineData("null", " ")]
+    public void Metadata_of_other_drivers_may_be_any_JSON(string json, string expected)
+    {
+        var metadata = EventMetadata.Parse(json);
+        Assert.Equal(expected, $"{metadata.CorrelationId} {metadata.Headers?.Single()}");
     }
 
     [Fact]
@@ -95,7 +166,7 @@ public sealed class EventContentTests(Database database) : EventFixture(database
         await AppendAsync<object>(new Credit(1));
         await AppendAsync<IReadOnlyList<int>>([1]);
         Assert.Equal(4, await AppendAsync("#erased"));
-        Assert.Equal("#erased", (await new EventStore<string>(Db, JsonOf<string>()).ReadAsync("a", 4).SingleAsync()).Data);
+        Assert.Equal("#erased", (await new EventStore<string>(Db, JsonOf<string>(), "events").ReadAsync("a", 4).SingleAsync()).Data);
     }
 
     [Fact]
@@ -104,7 +175,7 @@ public sealed class EventContentTests(Database database) : EventFixture(database
         await AppendJsonAsync("a", """{"$type": "settled", "Amount": 1}""");
         await AppendJsonAsync("a", """{"$type": "tipped", "Cents": 200}""");
         await AppendJsonAsync("a", """{"Amount": 3}""");
-        var store = new EventStore<AccountEvent>(Db, AccountJson.Default.AccountEvent)
+        var store = new EventStore<AccountEvent>(Db, AccountJson.Default.AccountEvent, "events")
         {
             FormerNames = new Dictionary<string, string> { ["settled"] = "paid", ["tipped"] = "paid" },
             Upgrade = static (name, json) =>
@@ -151,7 +222,7 @@ public sealed class EventContentTests(Database database) : EventFixture(database
         await Assert.ThrowsAsync<ArgumentException>(() => store.WriteAsync("a", [new Closed()], metadata: large));
     }
 
-    private Task<long> AppendAsync<T>(T data) => new EventStore<T>(Db, JsonOf<T>()).AppendAsync("a", [data]);
+    private Task<long> AppendAsync<T>(T data) => new EventStore<T>(Db, JsonOf<T>(), "events").AppendAsync("a", [data]);
 
     [JsonDerivedType(typeof(Credit))]
     private record Unnamed;
@@ -179,6 +250,47 @@ public sealed class EventContentTests(Database database) : EventFixture(database
     {
         public List<int> All { get; } = [];
     }
+
+    private sealed class Guarded
+    {
+        private readonly Lock _lock = new();
+        private int _hidden;
+
+        public int Shown { get; private set; }
+
+        [JsonInclude]
+        public int Included { get; private set; }
+
+        public int Sum
+        {
+            get
+            {
+                lock (_lock)
+                {
+                    return Shown + Included;
+                }
+            }
+        }
+
+        internal int Inner { get; init; }
+
+        public static Guarded Of(int shown = 0, int hidden = 0, int inner = 0, int included = 0) =>
+            new() { Shown = shown, _hidden = hidden, Inner = inner, Included = included };
+
+        public int Hidden() => _hidden;
+    }
+
+    private sealed class NotedList : List<int>
+    {
+        public string? Note { get; init; }
+    }
+
+    private sealed record Stamped(string Name, Part[]? Parts = null)
+    {
+        public Guid Id { get; } = Guid.NewGuid();
+    }
+
+    private sealed record Part(string Name);
 
     private sealed record Credit(int Amount) : Unnamed, IBare;
 }

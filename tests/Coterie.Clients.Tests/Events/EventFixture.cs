@@ -42,7 +42,7 @@ public abstract class EventFixture(Database database, bool isLeaderBased) : IAsy
         Db = new CoterieClient(Options);
         var create = $"CREATE KEYSPACE {Options.Keyspace} WITH replication = {{'class': 'SimpleStrategy', 'replication_factor': 1}}";
         await Db.ExecuteAsync(CqlStatement.FromText(create + (isLeaderBased ? " AND consistency = 'global'" : "")), Cancel);
-        Store = new EventStore<AccountEvent>(Db, AccountJson.Default.AccountEvent) { Shards = 1 };
+        Store = new EventStore<AccountEvent>(Db, AccountJson.Default.AccountEvent, "events") { Shards = 1 };
         await Store.CreateTableAsync(Cancel);
     }
 
@@ -56,7 +56,7 @@ public abstract class EventFixture(Database database, bool isLeaderBased) : IAsy
 
     /// <summary>Appends an event as another program would.</summary>
     protected Task<long> AppendJsonAsync(string stream, string json) =>
-        new EventStore<JsonElement>(Db, JsonOf<JsonElement>()).AppendAsync(stream, [JsonElement.Parse(json)]);
+        new EventStore<JsonElement>(Db, JsonOf<JsonElement>(), "events").AppendAsync(stream, [JsonElement.Parse(json)]);
 
     protected Task<long> MaskAsync(string stream, int amount) =>
         Store.MaskAsync(stream, stored => stored.Data == new Paid(amount) ? stored with { Data = new Paid(0) } : null);

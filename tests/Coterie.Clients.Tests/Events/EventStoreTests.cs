@@ -56,7 +56,7 @@ public abstract class EventStoreTests(Database database, bool isLeaderBased) : E
     public async Task Concurrent_appends_without_a_version_or_a_timeout_all_succeed()
     {
         var options = new RequestOptions { Timeout = Timeout.InfiniteTimeSpan };
-        var patient = new EventStore<AccountEvent>(Db, AccountJson.Default.AccountEvent, options: options);
+        var patient = new EventStore<AccountEvent>(Db, AccountJson.Default.AccountEvent, "events", options);
         var versions = await Task.WhenAll(Enumerable.Range(1, 20).Select(amount => patient.AppendAsync("a", [new Paid(amount)])));
 
         var stored = await Store.ReadAsync("a").ToListAsync();
@@ -85,7 +85,7 @@ public abstract class EventStoreTests(Database database, bool isLeaderBased) : E
     {
         var link = new FaultyLink();
         await using var db = link.Connect(Options);
-        var store = new EventStore<AccountEvent>(db, AccountJson.Default.AccountEvent);
+        var store = new EventStore<AccountEvent>(db, AccountJson.Default.AccountEvent, "events");
         await store.AppendAsync("a", [new Paid(1)]);
         link.ReplaceNext(static _ => null);
 
@@ -114,7 +114,8 @@ public abstract class EventStoreTests(Database database, bool isLeaderBased) : E
         Assert.InRange(link.Requests, 101, 200);
 
         Task<long> AppendAsync(CancellationToken token) =>
-            new EventStore<AccountEvent>(db, AccountJson.Default.AccountEvent).AppendAsync("a", [new Closed()], cancellationToken: token);
+            new EventStore<AccountEvent>(db, AccountJson.Default.AccountEvent, "events")
+                .AppendAsync("a", [new Closed()], cancellationToken: token);
     }
 
     [Fact]

@@ -50,7 +50,7 @@ public abstract class EventSubscriptionTests(Database database, bool isLeaderBas
     {
         var link = new FaultyLink();
         await using var db = link.Connect(Options);
-        var store = new EventStore<AccountEvent>(db, AccountJson.Default.AccountEvent);
+        var store = new EventStore<AccountEvent>(db, AccountJson.Default.AccountEvent, "events");
         var subscription = new EventSubscription<AccountEvent>(store, "s") { MaxAttempts = 1 };
         await subscription.CreateTablesAsync();
         await subscription.Tables.TryBeginRebuildAsync(0, new RebuildRecord(default, 0, [0], null, true, null), Stop);

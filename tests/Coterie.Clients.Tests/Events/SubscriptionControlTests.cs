@@ -43,6 +43,24 @@ public sealed class SubscriptionControlTests(Database database) : SubscriptionFi
     }
 
     [Fact]
+    public async Task A_masking_does_not_wait_behind_a_parked_event()
+    {
+        Failing[7] = 0;
+        await StartAsync();
+        await ParkedAsync("a", await PayAsync("a", 13, 1, 7, 13));
+
+        await MaskAsync("a", 13);
+        await UntilAsync(() => !Markers.IsEmpty);
+        var failures = Failing[7];
+        await UntilAsync(() => Failing[7] > failures + 1);
+        Failing.Clear();
+        await WaitAsync("a", 5);
+
+        Assert.Equal(["2: 1", "5: 1 4"], Markers.Select(static one => $"{one.Version}: {string.Join(' ', one.MaskedVersions)}"));
+        Assert.Equal([1, 2, 3, 4], VersionsOf("a"));
+    }
+
+    [Fact]
     public async Task Records_that_are_old_or_come_with_a_marker_do_not_deliver_erased_data()
     {
         await Task.WhenAll(PayAsync("old", 13), PayAsync("fresh", 13));

@@ -168,12 +168,14 @@ public sealed class CheckoutWorkload(SimulatedCluster cluster, string keyspace, 
 
     private async Task CheckOutAsync(SimulatedProcess process, CartStore store, Cart seen, Guid id)
     {
-        var plain = new CartStore(_clients.Of(process));
+        var db = _clients.Of(process);
+        var deletes = seen.Lines.Select(
+            static line => (CqlStatement)$"DELETE FROM carts WHERE customer = {Customer} AND sku = {line.Sku} AND line = {line.Line}");
         if (mistake == CheckoutMistake.NoClaims)
         {
             var lines = seen.Lines.ToDictionary(static line => line.Sku, static line => new[] { line.Line });
-            await plain.CheckOutAsync(
-                seen, [$"INSERT INTO orders (customer, kind, id, sku, lines) VALUES ({Customer}, 'order', {id}, '', {lines})"]);
+            CqlStatement insert = $"INSERT INTO orders (customer, kind, id, sku, lines) VALUES ({Customer}, 'order', {id}, '', {lines})";
+            await (lines.Count > 0 ? db.ExecuteAsync(CqlStatement.Batch([insert, .. deletes])) : Task.CompletedTask);
             return;
         }
 
@@ -187,9 +189,9 @@ public sealed class CheckoutWorkload(SimulatedCluster cluster, string keyspace, 
             (_, 1) => "checkout",
             _ => "checkout of the remaining lines",
         });
-        if (mistake == CheckoutMistake.DeletesView)
+        if (mistake == CheckoutMistake.DeletesView && seen.Lines.Count > 0)
         {
-            await plain.CheckOutAsync(seen, []);
+            await db.ExecuteAsync(CqlStatement.Batch([.. deletes]));
         }
     }
 

@@ -84,7 +84,7 @@ public sealed class EventWorkload(SimulatedCluster cluster, string keyspace, Tim
         new() { Offset = TimeSpan.FromSeconds(10 * number) });
 
     private EventStore<int> StoreOf(SimulatedProcess process, Consistency level = Consistency.Quorum) =>
-        new(_clients.Of(process), Json, options: new() { Consistency = level, Timeout = TimeSpan.FromSeconds(3) }) { Shards = 2 };
+        new(_clients.Of(process), Json, "events", new() { Consistency = level, Timeout = TimeSpan.FromSeconds(3) }) { Shards = 2 };
 
     private EventSubscription<int> SubscriptionOf(SimulatedProcess process) => new(StoreOf(process), "copy")
     {
