@@ -17,7 +17,11 @@ internal static partial class CqlCommand
         var file = new Option<string?>("--file", "-f") { Description = "Run this script and exit; - is standard input", HelpName = "FILE" };
         var keyspace = new Option<string?>("--keyspace", "-k") { Description = "Start in this keyspace", HelpName = "KEYSPACE" };
         var json = new Option<bool>("--json") { Description = "Print each row as a JSON object on its own line" };
-        var consistency = new Option<string>("--consistency") { Description = "The consistency level", HelpName = "LEVEL", DefaultValueFactory = _ => "ONE" };
+        var consistency = new Option<string?>("--consistency")
+        {
+            Description = "The consistency level. By default ONE, and QUORUM for COPY TO",
+            HelpName = "LEVEL",
+        };
         var command = new Command("cql", "A CQL shell. Type HELP in it for more: COPY to and from CSV files, SOURCE, DESCRIBE")
         {
             execute, file, keyspace, json, consistency,
@@ -36,27 +40,30 @@ internal static partial class CqlCommand
                 result.AddError($"--keyspace: '{name}' is not the name of a keyspace");
             }
         });
-        command.SetAction((result, cancellationToken) => ConsistencyLevelNames.TryParse(result.GetValue(consistency)!, out var level)
-            ? contact.RunAsync(
-                result,
-                server => RunAsync(
-                    server, new Settings(result.GetValue(execute), result.GetValue(file), result.GetValue(keyspace), result.GetValue(json)), level, cancellationToken),
-                cancellationToken)
-            : CqlContact.FailAsync($"{result.GetValue(consistency)} is not a consistency level; use one of {ConsistencyLevelNames.All}", ExitCodes.Usage));
+        command.SetAction((result, cancellationToken) =>
+        {
+            var (name, level) = (result.GetValue(consistency), default(ConsistencyLevel));
+            var settings = new Settings(result.GetValue(execute), result.GetValue(file), result.GetValue(keyspace), result.GetValue(json));
+            return name is null || ConsistencyLevelNames.TryParse(name, out level)
+                ? contact.RunAsync(
+                    result, server => RunAsync(server, settings, name is null ? null : level, cancellationToken), cancellationToken)
+                : CqlContact.FailAsync($"{name} is not a consistency level; use one of {ConsistencyLevelNames.All}", ExitCodes.Usage);
+        });
         return command;
     }
 
     [GeneratedRegex("""^(\w+|"[^"]+")$""")]
     private static partial Regex KeyspaceName();
 
-    private static async Task<int> RunAsync(CqlServer server, Settings settings, ConsistencyLevel level, CancellationToken cancellationToken)
+    private static async Task<int> RunAsync(
+        CqlServer server, Settings settings, ConsistencyLevel? level, CancellationToken cancellationToken)
     {
         using var output = new ShellOutput(terminal: !Console.IsOutputRedirected) { IsJson = settings.Json };
         await using var shell = new CqlShell(server, level, output);
         await shell.ConnectAsync(settings.Keyspace, cancellationToken);
         if (settings is { Execute: null, File: null } && !Console.IsInputRedirected && !Console.IsOutputRedirected)
         {
-            Console.WriteLine($"Connected to {server} at {ConsistencyLevelNames.Format(level)}. Type HELP for help, EXIT to leave.");
+            Console.WriteLine($"Connected to {server} at {ConsistencyLevelNames.Format(shell.Level)}. Type HELP for help, EXIT to leave.");
             await InteractiveShell.RunAsync(shell);
             return ExitCodes.Success;
         }

@@ -15,8 +15,11 @@ namespace Coterie.Cli.Cql;
 /// Runs statements and prints their results. If the connection breaks, the next statement reconnects. The statement that was in flight is
 /// not retried, since it may have been applied.
 /// </summary>
-internal sealed class CqlShell(CqlServer server, ConsistencyLevel level, ShellOutput output) : IAsyncDisposable
+/// <param name="level">Null if the user has chosen none.</param>
+internal sealed class CqlShell(CqlServer server, ConsistencyLevel? level, ShellOutput output) : IAsyncDisposable
 {
+    public const ConsistencyLevel DefaultLevel = ConsistencyLevel.One;
+
     private const int PageRows = 100;
     private const int PipePageRows = 5_000;
     private const int SourcesOpenMax = 16;
@@ -24,7 +27,7 @@ internal sealed class CqlShell(CqlServer server, ConsistencyLevel level, ShellOu
 
     private CqlServer _server = server;
     private NodeLink _link = new(server);
-    private ConsistencyLevel _level = level;
+    private ConsistencyLevel? _chosenLevel = level;
     private ConsistencyLevel _serialLevel = ConsistencyLevel.Serial;
     private bool _isPaging = true;
     private int? _pageRows;
@@ -33,6 +36,8 @@ internal sealed class CqlShell(CqlServer server, ConsistencyLevel level, ShellOu
     private int _sourcesOpen;
 
     public string Keyspace { get; private set; } = "";
+
+    public ConsistencyLevel Level => _chosenLevel ?? DefaultLevel;
 
     public bool ExitRequested { get; private set; }
 
@@ -134,7 +139,7 @@ internal sealed class CqlShell(CqlServer server, ConsistencyLevel level, ShellOu
         var connection = await _link.GetAsync(cancellationToken);
         if (connection != before && Keyspace.Length > 0)
         {
-            await connection.QueryAsync($"USE {CqlText.QuotedName(Keyspace)}", _level, cancellationToken);
+            await connection.QueryAsync($"USE {CqlText.QuotedName(Keyspace)}", Level, cancellationToken);
         }
 
         return connection;
@@ -151,7 +156,7 @@ internal sealed class CqlShell(CqlServer server, ConsistencyLevel level, ShellOu
             connection.IsTraced = _isTracing;
             connection.SerialLevel = _serialLevel;
             var pageRows = (_isPaging ? _pageRows : null) ?? (StopsAtPages ? PageRows : PipePageRows);
-            var result = await connection.QueryAsync(statement, _level, pageRows, state, cancellationToken);
+            var result = await connection.QueryAsync(statement, Level, pageRows, state, cancellationToken);
             Keyspace = result.Keyspace ?? Keyspace;
             foreach (var warning in result.Warnings)
             {
@@ -243,7 +248,11 @@ internal sealed class CqlShell(CqlServer server, ConsistencyLevel level, ShellOu
                 output.IsJson = ShellCommand.IsOn(argument) ?? output.IsJson;
                 return Say($"JSON output is {(output.IsJson ? "on" : "off")}");
             case ShellCommandKind.Copy:
-                var copy = new CopyCommand(_server, _level, Keyspace) { InlineRows = step.Rows, IsInputTheScript = IsInputTheScript };
+                var copy = new CopyCommand(_server, _chosenLevel, Keyspace)
+                {
+                    InlineRows = step.Rows,
+                    IsInputTheScript = IsInputTheScript,
+                };
                 return await copy.RunAsync(ShellCommand.WithoutComments(step.Text), cancellationToken);
             case ShellCommandKind.Show:
                 await new ShowCommand(await ConnectionAsync(cancellationToken), _server, output).RunAsync(argument, cancellationToken);
@@ -340,10 +349,10 @@ internal sealed class CqlShell(CqlServer server, ConsistencyLevel level, ShellOu
                 return false;
             }
 
-            _level = level;
+            _chosenLevel = level;
         }
 
-        return Say($"Consistency level {ConsistencyLevelNames.Format(_level)}");
+        return Say($"Consistency level {ConsistencyLevelNames.Format(Level)}");
     }
 
     private bool SetSerialConsistency(string name)

@@ -19,22 +19,23 @@ public enum EmptyCell
 /// <param name="nullText">The text that means null when it is unquoted, in addition to an empty cell.</param>
 internal sealed class CellCodec(ValueFormat format, string nullText, EmptyCell empty)
 {
+    private const int NullLength = -1;
     private const int UnsetLength = -2;
 
     private readonly byte[] _null = Encoding.UTF8.GetBytes(nullText);
     private readonly ArrayBufferWriter<byte> _value = new();
     private readonly StringBuilder _text = new();
 
-    /// <summary>The number of exported text cells that a spreadsheet would treat as formulas.</summary>
-    public long Formulas { get; private set; }
+    /// <inheritdoc cref="ImportOptions.SkipsNulls"/>
+    public bool SkipsNulls { get; init; }
 
-    /// <summary>Appends a protocol [value]. Null is sent as unset, so it writes no tombstone and keeps any existing value.</summary>
+    /// <summary>Appends a protocol [value].</summary>
     /// <exception cref="FormatException">The text is not a valid value of the type.</exception>
     public void Encode(WireType type, ReadOnlySpan<byte> text, bool isQuoted, IBufferWriter<byte> destination)
     {
         if (IsNull(type, text, isQuoted))
         {
-            WriteLength(destination, UnsetLength);
+            WriteLength(destination, SkipsNulls ? UnsetLength : NullLength);
             return;
         }
 
@@ -45,7 +46,8 @@ internal sealed class CellCodec(ValueFormat format, string nullText, EmptyCell e
         }
         else
         {
-            ScalarText.Encode(type, format.EscapesFormulas && text is [(byte)'\'', ..] && IsFormula(text) ? text[1..] : text, format, _value);
+            var isEscaped = format.EscapesFormulas && IsText(type) && text is [(byte)'\'', ..] && IsFormula(text);
+            ScalarText.Encode(type, isEscaped ? text[1..] : text, format, _value);
         }
 
         WriteLength(destination, _value.WrittenCount);
@@ -61,7 +63,7 @@ internal sealed class CellCodec(ValueFormat format, string nullText, EmptyCell e
             return;
         }
 
-        if (type.Id is not (WireTypeId.Varchar or WireTypeId.Ascii))
+        if (!IsText(type))
         {
             _text.Clear();
             Append(type, cell);
@@ -71,17 +73,13 @@ internal sealed class CellCodec(ValueFormat format, string nullText, EmptyCell e
         {
             cell = (byte[])[(byte)'\'', .. cell];
         }
-        else if (IsFormula(cell) && cell[0] != '\'')
-        {
-            Formulas++;
-        }
 
         destination.Write(cell, isQuoted: cell.IsEmpty || cell.SequenceEqual(_null) || isName?.Invoke(Encoding.UTF8.GetString(cell)) == true);
     }
 
     public bool IsNull(WireType type, ReadOnlySpan<byte> text, bool isQuoted)
     {
-        var isText = type.Id is WireTypeId.Varchar or WireTypeId.Ascii;
+        var isText = IsText(type);
         if (!(isText ? text : text.Trim((byte)' ')).IsEmpty)
         {
             return !isQuoted && text.SequenceEqual(_null);
@@ -90,8 +88,14 @@ internal sealed class CellCodec(ValueFormat format, string nullText, EmptyCell e
         return !isText || empty == EmptyCell.Null || (empty == EmptyCell.ByQuotes && !isQuoted);
     }
 
-    /// <summary>Whether text looks like a spreadsheet formula after any leading apostrophes, which must be escaped too to survive a round trip.</summary>
-    private static bool IsFormula(ReadOnlySpan<byte> text) => text.TrimStart((byte)'\'') is [(byte)'=' or (byte)'+' or (byte)'-' or (byte)'@', ..];
+    private static bool IsText(WireType type) => type.Id is WireTypeId.Varchar or WireTypeId.Ascii;
+
+    /// <summary>
+    /// Whether text looks like a formula, also after white space, which spreadsheets may drop. Leading apostrophes are passed over too, so
+    /// that text which looks escaped is escaped again, and comes back unchanged.
+    /// </summary>
+    private static bool IsFormula(ReadOnlySpan<byte> text) =>
+        text.TrimStart("' \t\r\n"u8) is [(byte)'=' or (byte)'+' or (byte)'-' or (byte)'@', ..];
 
     private static void WriteLength(IBufferWriter<byte> destination, int length)
     {

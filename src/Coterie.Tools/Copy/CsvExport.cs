@@ -20,9 +20,6 @@ public sealed class CsvExport(CqlServer server, ConsistencyLevel level, CopyTabl
 
     public long Written => Interlocked.Read(ref _written);
 
-    /// <inheritdoc cref="CellCodec.Formulas"/>
-    public long Formulas => _codec.Formulas;
-
     /// <param name="withNextFile">Called for each file: opens it, passes it to the given function, and closes it.</param>
     /// <exception cref="FormatException">The file's encoding cannot represent a character.</exception>
     /// <exception cref="CqlErrorException">The server rejected a read or could not complete it.</exception>

@@ -34,7 +34,7 @@ public sealed class CsvImport(CqlServer server, ConsistencyLevel level, CopyTabl
     /// <summary>Imports one file. The counts, the skipped rows and the limits continue from earlier calls.</summary>
     /// <param name="file">Must be seekable, unless the options set the escape.</param>
     /// <param name="refusedPath">The file to write rejected rows to.</param>
-    /// <exception cref="FormatException">The file does not match the table; nothing was written.</exception>
+    /// <exception cref="FormatException">The file does not match the table, or its backslashes are ambiguous.</exception>
     /// <exception cref="CqlErrorException">The server rejects the INSERT statement itself; nothing was written.</exception>
     /// <exception cref="IOException">The file cannot be read, or the server does not respond.</exception>
     public async Task<ImportResult> RunAsync(Stream file, string refusedPath, CancellationToken cancellationToken)
@@ -46,8 +46,8 @@ public sealed class CsvImport(CqlServer server, ConsistencyLevel level, CopyTabl
     /// <param name="types">The types of all the table's columns, by name.</param>
     internal async Task<ImportResult> RunAsync(Stream file, string refusedPath, IReadOnlyDictionary<string, WireType> types, IRowWriter writer, CancellationToken cancellationToken)
     {
-        var source = await ImportFile.OpenAsync(file, table, types, options, cancellationToken);
-        var codec = new CellCodec(source.Layout.Values, options.Null, options.Empty);
+        var source = ImportFile.Open(file, table, types, options, cancellationToken);
+        var codec = new CellCodec(source.Layout.Values, options.Null, options.Empty) { SkipsNulls = options.SkipsNulls };
         var encoder = new RowEncoder(table, source.Layout, codec, types, options.TimeToLive);
 
         using var refused = new RefusedRows(refusedPath, source.Layout.Dialect, source.Layout.FieldNames);
@@ -83,7 +83,7 @@ public sealed class CsvImport(CqlServer server, ConsistencyLevel level, CopyTabl
         var areTooMany = false;
         try
         {
-            while (!areTooMany && ShouldContinue() && _read < options.RowsMax && await source.TryReadAsync(cancellationToken))
+            while (!areTooMany && ShouldContinue() && _read < options.RowsMax && source.TryRead(cancellationToken))
             {
                 refused.Dialect = source.Layout.Dialect;
                 var row = ++_read > 0 ? Encode(source.Record, encoder, refused) : null;

@@ -1,49 +1,60 @@
+using System.Text;
 using Coterie.Tools.Csv;
 
 namespace Coterie.Tools.Copy;
 
 /// <summary>
-/// Decides whether a file's backslashes are escapes, as cqlsh and DSBulk write them, or text, as in RFC 4180. They are escapes only if the
-/// whole file is valid that way and invalid the other way. COPY TO writes valid RFC 4180, so its backslashes are always text.
+/// Decides whether a file's backslashes are escapes, as cqlsh and DSBulk write them, or text, as in RFC 4180. A file that could be either
+/// is refused, unless it has exactly the form that COPY TO writes.
 /// </summary>
 /// <param name="file">Must be seekable. It is read from its start, and its position is then restored.</param>
-internal sealed class EscapeDetection(Stream file, ImportOptions options)
+internal sealed class EscapeDetection(Stream file, CopyTable table, ImportOptions options)
 {
-    /// <summary>Returns the escape character. Reports a detected backslash, and warns if the file is ambiguous.</summary>
+    /// <summary>Returns the escape character, and reports a detected backslash.</summary>
+    /// <exception cref="FormatException">The file is ambiguous.</exception>
     /// <exception cref="IOException">The file cannot be read.</exception>
-    public async Task<byte> FindAsync(byte delimiter, CancellationToken cancellationToken)
+    public byte Find(byte delimiter, CancellationToken cancellationToken)
     {
         var standard = options.DialectWith(delimiter) with { Escape = options.Quote, IsEscapedTwice = false };
         var escaped = standard with { Escape = CsvDialect.Backslash };
         var evidence = new BackslashEvidence(escaped);
-        await FirstLineAsync(escaped, CompletesEvidence, cancellationToken);
+        FirstLine(escaped, CompletesEvidence, cancellationToken);
         if (evidence.Escape is not { } first || delimiter == CsvDialect.Backslash)
         {
             return standard.Escape;
         }
 
-        var notStandard = await FirstLineAsync(standard, BreaksStandard, cancellationToken);
-        switch (notStandard, evidence.Violation)
+        var notStandard = FirstLine(standard, BreaksStandard, cancellationToken);
+        if (notStandard is null && (evidence.Violation is not null
+            || FirstLine(standard, record => !IsAsExported(record, standard), cancellationToken) is null))
         {
-            case (not null, null):
-                options.Report($@"line {notStandard} has a quote after a backslash, so the file is read with ESCAPE = '\'");
-                return escaped.Escape;
-            case (not null, not null) or (null, null):
-                var twice = evidence.Twice is null ? "" : " (or ESCAPETWICE = true, for cqlsh on Python 3.10 or later)";
-                options.Report(
-                    $"warning: line {first} has a backslash that may be an escape, but backslashes are imported as they are. "
-                    + $@"If cqlsh or DSBulk wrote the file, use ESCAPE = '\'{twice}. "
-                    + $"If not, ESCAPE = {Model.Schema.CqlText.Text($"{(char)options.Quote}")} turns this warning off");
-                break;
+            return standard.Escape;
         }
 
-        return standard.Escape;
+        if (notStandard is null || (evidence.Violation ?? evidence.Stray) is not null)
+        {
+            var twice = evidence.Twice is null ? "" : " (or ESCAPETWICE = true, for cqlsh on Python 3.10 or later)";
+            throw Ambiguous(
+                $@"line {first} has a backslash that may be an escape or text. If cqlsh or DSBulk wrote the file, use ESCAPE = '\'{twice}. "
+                + $"To keep all backslashes, use ESCAPE = {Model.Schema.CqlText.Text($"{(char)options.Quote}")}");
+        }
+
+        if (options.IsEscapedTwice is null && evidence.Twice is { } line)
+        {
+            throw Ambiguous($"line {line} may be escaped twice. If cqlsh wrote the file on Python 3.10 or later, use ESCAPETWICE = true, "
+                + "and otherwise ESCAPETWICE = false");
+        }
+
+        options.Report($@"line {notStandard} has a quote after a backslash, so the file is read with ESCAPE = '\'");
+        return escaped.Escape;
 
         bool CompletesEvidence(CsvReader record)
         {
             evidence.Add(record);
             return evidence is { Escape: not null, Violation: not null };
         }
+
+        static FormatException Ambiguous(string why) => new($"{why}. No row from the first backslash on was imported");
     }
 
     /// <summary>Warns of backslashes that an import with backslash escapes may have misread.</summary>
@@ -75,11 +86,29 @@ internal sealed class EscapeDetection(Stream file, ImportOptions options)
         return record.Problem is not null;
     }
 
-    private async Task<long?> FirstLineAsync(CsvDialect dialect, Func<CsvReader, bool> isWanted, CancellationToken cancellationToken)
+    /// <summary>Whether COPY TO would write the record so. cqlsh ends its lines with CR LF, and other tools quote more or less.</summary>
+    private bool IsAsExported(CsvReader record, CsvDialect dialect)
+    {
+        for (var field = 0; field < record.FieldCount; field++)
+        {
+            var text = record.Field(field, out var isQuoted);
+            if (isQuoted != CsvWriter.NeedsQuotes(text, dialect) && !(isQuoted && MayBeQuoted(Encoding.UTF8.GetString(text))))
+            {
+                return false;
+            }
+        }
+
+        return !record.EndsWithCarriageReturn;
+
+        bool MayBeQuoted(string text) => text.Length == 0 || text == options.Null || table.IsKeyCalled(text);
+    }
+
+    private long? FirstLine(CsvDialect dialect, Func<CsvReader, bool> isWanted, CancellationToken cancellationToken)
     {
         var position = file.Position;
         file.Position = 0;
-        var reader = new CsvReader(await CsvEncoding.AsUtf8Async(file, options.Encoding, cancellationToken), dialect);
+        using var text = CsvEncoding.Open(file, options.Encoding);
+        var reader = new CsvReader(text, dialect);
         long? line = null;
         while (line is null && reader.TryRead())
         {

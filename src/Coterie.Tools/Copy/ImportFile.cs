@@ -25,20 +25,20 @@ internal sealed class ImportFile(CsvReader reader, FileLayout layout, EscapeDete
 
     /// <exception cref="FormatException">The file does not fit the table.</exception>
     /// <exception cref="IOException">The file cannot be read.</exception>
-    public static async Task<ImportFile> OpenAsync(
+    public static ImportFile Open(
         Stream file, CopyTable table, IReadOnlyDictionary<string, WireType> types, ImportOptions options,
         CancellationToken cancellationToken)
     {
-        var text = await CsvEncoding.AsUtf8Async(file, options.Encoding, cancellationToken);
+        var text = CsvEncoding.Open(file, options.Encoding);
         var reader = new CsvReader(text, options.DialectWith(options.Delimiter ?? CsvDialect.Standard.Delimiter));
-        var (sample, escapes) = (reader.Peek(), new EscapeDetection(file, options));
+        var (sample, escapes) = (reader.Peek(), new EscapeDetection(file, table, options));
         if (options.Escape is null && sample.Span.Contains(CsvDialect.Backslash))
         {
             // The escape and the delimiter depend on each other, so take the delimiter that fits best with either escape.
             var (delimiter, _) = new[] { options.Quote, CsvDialect.Backslash }
                 .Select(escape => new LayoutDetection(table, types, options with { Escape = escape }).FindDelimiter(sample))
                 .MaxBy(static found => found.Fit);
-            options = options with { Escape = await escapes.FindAsync(delimiter, cancellationToken) };
+            options = options with { Escape = escapes.Find(delimiter, cancellationToken) };
         }
 
         var layout = new LayoutDetection(table, types, options).Find(sample);
@@ -47,8 +47,9 @@ internal sealed class ImportFile(CsvReader reader, FileLayout layout, EscapeDete
     }
 
     /// <summary>Advances to the next record after the titles and the header. Returns false at the end of the file.</summary>
+    /// <exception cref="FormatException">Its backslashes are ambiguous.</exception>
     /// <exception cref="IOException">The file cannot be read.</exception>
-    public async ValueTask<bool> TryReadAsync(CancellationToken cancellationToken)
+    public bool TryRead(CancellationToken cancellationToken)
     {
         while (reader.TryRead())
         {
@@ -62,7 +63,7 @@ internal sealed class ImportFile(CsvReader reader, FileLayout layout, EscapeDete
             // have a backslash in a later one.
             if (!_isEscapeKnown && (reader.Problem is not null || reader.Raw.Contains(CsvDialect.Backslash)))
             {
-                var escape = await escapes.FindAsync(Layout.Dialect.Delimiter, cancellationToken);
+                var escape = escapes.Find(Layout.Dialect.Delimiter, cancellationToken);
                 Layout = Layout with { Dialect = Layout.Dialect with { Escape = escape } };
                 _isEscapeKnown = true;
                 reader.Unread();

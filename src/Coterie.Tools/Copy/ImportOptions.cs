@@ -16,7 +16,7 @@ public sealed record ImportOptions
     /// <summary>Null to choose between doubled quotes and backslashes, by the whole file.</summary>
     public byte? Escape { get; init; }
 
-    /// <summary>See <see cref="CsvDialect.IsEscapedTwice"/>. Null is like false, with a warning if the file looks so.</summary>
+    /// <summary>See <see cref="CsvDialect.IsEscapedTwice"/>. Null is like false, unless the file looks so.</summary>
     public bool? IsEscapedTwice { get; init; }
 
     public Encoding? Encoding { get; init; }
@@ -31,6 +31,9 @@ public sealed record ImportOptions
     public string Null { get; init; } = "";
 
     public EmptyCell Empty { get; init; }
+
+    /// <summary>True if a null keeps the value that a row has. By default it clears that value.</summary>
+    public bool SkipsNulls { get; init; }
 
     /// <summary>The columns of the file that are not imported.</summary>
     public IReadOnlySet<string> SkippedColumns { get; init; } = new HashSet<string>();

@@ -128,6 +128,12 @@ internal sealed class RowSender(IRowWriter writer, ImportOptions options, CopyTa
             {
                 problem = $"{e.CodeName}: {e.Message}";
             }
+            catch (CqlErrorException e) when (e.CodeName == "Unauthorized")
+            {
+                // No row is to blame, and none would be accepted.
+                Failure ??= e.Message;
+                return;
+            }
             catch (CqlErrorException) when (rows.Count > 1)
             {
                 // Either one row or the batch as a whole was rejected. Retry each row on its own.

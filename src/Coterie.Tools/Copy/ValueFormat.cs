@@ -19,5 +19,5 @@ public sealed record ValueFormat
     public DateTimePattern? DateTime { get; init; }
 
     /// <summary>True if text that a spreadsheet would treat as a formula is prefixed with an apostrophe.</summary>
-    public bool EscapesFormulas { get; init; }
+    public bool EscapesFormulas { get; init; } = true;
 }

@@ -9,10 +9,10 @@ internal sealed class BackslashEvidence(CsvDialect dialect)
     private long? _twice;
     private bool _isOnce;
 
-    /// <summary>The first line with an escape of the kind that cqlsh and DSBulk write.</summary>
+    /// <summary>The first line with an escape that other tools write. An unquoted path such as <c>\\host\a</c> has none.</summary>
     public long? Escape { get; private set; }
 
-    /// <summary>The first line with a quote or a backslash that cqlsh and DSBulk would have escaped, or with malformed quotes.</summary>
+    /// <summary>The first line with a quote that those tools would have escaped, or with malformed quotes.</summary>
     public long? Violation { get; private set; }
 
     /// <summary>The first line with a backslash before a character that needs no escape.</summary>
@@ -22,7 +22,7 @@ internal sealed class BackslashEvidence(CsvDialect dialect)
     /// The first line that still has an escape after unescaping, and so may be escaped twice. Null if any line shows that the file is
     /// escaped only once.
     /// </summary>
-    public long? Twice => _isOnce || Violation is not null ? null : _twice;
+    public long? Twice => _isOnce || (Violation ?? Stray) is not null ? null : _twice;
 
     /// <param name="record">Its current record was read with a backslash as the escape.</param>
     public void Add(CsvReader record)
@@ -53,6 +53,7 @@ internal sealed class BackslashEvidence(CsvDialect dialect)
 
     private void AddRaw(ReadOnlySpan<byte> text, bool isQuoted, long line)
     {
+        var (hasEscape, hasStray) = (false, false);
         while (text.IndexOfAny(CsvDialect.Backslash, dialect.Quote) is var at and >= 0)
         {
             var (isBackslash, next) = (text[at] == CsvDialect.Backslash, at + 1 < text.Length ? text[at + 1] : (byte)'\n');
@@ -60,18 +61,24 @@ internal sealed class BackslashEvidence(CsvDialect dialect)
             // cqlsh quotes each field that has such an escape, so an unquoted C:\new\table is not from cqlsh.
             var isControl = isQuoted && ControlEscape.Read(text[at..]) is not null;
             _isOnce |= isControl;
-            if (isBackslash && (isControl || next == CsvDialect.Backslash || next == dialect.Quote))
+            if (isBackslash && (isControl || next is CsvDialect.Backslash or (byte)'\'' || next == dialect.Quote))
             {
-                Escape ??= line;
+                hasEscape = true;
+            }
+            else if (isBackslash && next != dialect.Delimiter && next is not ((byte)'\n' or (byte)'\r'))
+            {
+                hasStray = true;
             }
             else
             {
                 Violation ??= line;
-                Stray ??= isBackslash && next != dialect.Delimiter && next is not ((byte)'\n' or (byte)'\r') ? line : null;
             }
 
             text = text[Math.Min(at + (isBackslash ? 2 : 1), text.Length)..];
         }
+
+        Escape ??= hasEscape && (isQuoted || !hasStray) ? line : null;
+        Stray ??= hasStray ? line : null;
     }
 
     private void AddUnescaped(ReadOnlySpan<byte> text, long line)

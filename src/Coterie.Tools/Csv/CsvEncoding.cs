@@ -1,12 +1,12 @@
-using System.Buffers;
-using System.IO.Pipelines;
 using System.Text;
 
 namespace Coterie.Tools.Csv;
 
-/// <summary>Transcodes a file to UTF-8. By default it assumes UTF-8, or UTF-16 if a byte-order mark or zero bytes show it.</summary>
+/// <summary>The encodings of CSV files and scripts.</summary>
 public static class CsvEncoding
 {
+    private static readonly UTF8Encoding StrictUtf8 = new(encoderShouldEmitUTF8Identifier: true, throwOnInvalidBytes: true);
+
     /// <summary>Looks up an encoding by name. The returned encoding throws on data that it cannot convert, instead of substituting characters.</summary>
     /// <exception cref="FormatException">There is no such encoding.</exception>
     public static Encoding Named(string name)
@@ -35,23 +35,7 @@ public static class CsvEncoding
         }
     }
 
-    /// <param name="source">The input, which need not be seekable.</param>
-    /// <param name="encoding">Null to detect the encoding.</param>
-    public static async Task<Stream> AsUtf8Async(Stream source, Encoding? encoding, CancellationToken cancellationToken)
-    {
-        var pipe = PipeReader.Create(source, new StreamPipeReaderOptions(bufferSize: 64 * 1024, leaveOpen: true));
-        var first = (await pipe.ReadAtLeastAsync(2, cancellationToken)).Buffer;
-        encoding ??= Detect(first.ToArray());
-        pipe.AdvanceTo(first.Start);
-        return encoding is null or UTF8Encoding ? pipe.AsStream() : Encoding.CreateTranscodingStream(pipe.AsStream(), encoding, Encoding.UTF8);
-    }
-
-    /// <summary>Detects UTF-16, or returns null. UTF-8 text may contain zero bytes too, but not next to every line end.</summary>
-    private static Encoding? Detect(ReadOnlySpan<byte> first) => first switch
-    {
-        [0xFF, 0xFE, ..] => Named("utf-16"),
-        [0xFE, 0xFF, ..] or [0, not 0, ..] => Named("utf-16BE"),
-        [not 0, 0, ..] when first.Count("\n\0"u8) * 2 >= first.Count((byte)'\n') && first[^1] != '\n' => Named("utf-16"),
-        _ => null,
-    };
+    /// <summary>Reads text by its byte-order mark, or else in the given encoding or UTF-8. It leaves the stream open.</summary>
+    public static StreamReader Open(Stream source, Encoding? encoding = null) => new(
+        source, encoding is null or UTF8Encoding ? StrictUtf8 : encoding, detectEncodingFromByteOrderMarks: true, 4_096, leaveOpen: true);
 }

@@ -4,19 +4,20 @@ using Coterie.Model;
 namespace Coterie.Tools.Csv;
 
 /// <summary>
-/// Reads UTF-8 CSV records from a stream, using only as much memory as the largest record needs. Lines may end with LF, CR LF or CR. Blank
-/// records are skipped.
+/// Reads CSV records and gives them in UTF-8, using only as much memory as the largest record needs. Lines may end with LF, CR LF or CR.
+/// Blank records are skipped.
 /// </summary>
 /// <remarks>
 /// An unclosed quote would turn the rest of the file into one record. So if a record's quotes are malformed, only its first line is
 /// returned, with a <see cref="Problem"/>, and reading resumes on the next line.
 /// </remarks>
-internal sealed class CsvReader(Stream source, CsvDialect dialect)
+internal sealed class CsvReader(TextReader source, CsvDialect dialect)
 {
     private const int BufferBytes = 256 * 1024;
+    private const int BlockChars = 1_024;
+    private const int BlockBytesMax = 3 * (BlockChars + 1);
 
-    private static ReadOnlySpan<byte> ByteOrderMark => [0xEF, 0xBB, 0xBF];
-
+    private readonly Encoder _encoder = Encoding.UTF8.GetEncoder();
     private byte[] _buffer = new byte[BufferBytes];
     private CsvFields _fields = new(dialect);
     private CsvDialect _dialect = dialect;
@@ -24,7 +25,6 @@ internal sealed class CsvReader(Stream source, CsvDialect dialect)
     private int _end;
     private int _rawLength;
     private bool _hasEnded;
-    private bool _hasBegun;
     private long _nextLine = 1;
 
     /// <summary>The line on which the current record starts, counted from 1.</summary>
@@ -37,6 +37,8 @@ internal sealed class CsvReader(Stream source, CsvDialect dialect)
 
     /// <summary>The record as it was written, without its line end.</summary>
     public ReadOnlySpan<byte> Raw => _buffer.AsSpan(_start - _rawLength, _rawLength).TrimEnd("\r\n"u8);
+
+    public bool EndsWithCarriageReturn => _buffer.AsSpan(_start - _rawLength, _rawLength)[Raw.Length..].Contains((byte)'\r');
 
     /// <summary>
     /// Returns a sample from the start of the file; call it before reading any record. The sample ends with a whole record, or with a whole
@@ -144,32 +146,33 @@ internal sealed class CsvReader(Stream source, CsvDialect dialect)
             (_start, _end) = (0, _end - _start);
         }
 
-        if (_end == _buffer.Length)
+        if (_buffer.Length - _end < BlockBytesMax)
         {
             Array.Resize(ref _buffer, _buffer.Length * 2);
         }
 
         // Fill the whole buffer, because an incomplete record is parsed again from its start after each read.
-        var room = _buffer.AsSpan(_end);
-        var read = Read(room);
-        _end += read;
-        _hasEnded = read < room.Length;
-        if (!_hasBegun)
+        Span<char> block = stackalloc char[BlockChars];
+        while (!_hasEnded && _buffer.Length - _end >= BlockBytesMax)
         {
-            _hasBegun = true;
-            _start = _buffer.AsSpan(0, _end).StartsWith(ByteOrderMark) ? ByteOrderMark.Length : 0;
+            var count = Read(block);
+            _hasEnded = count == 0;
+            _end += _encoder.GetBytes(block[..count], _buffer.AsSpan(_end), flush: _hasEnded);
         }
     }
 
-    private int Read(Span<byte> room)
+    private int Read(Span<char> block)
     {
         try
         {
-            return source.ReadAtLeast(room, room.Length, throwOnEndOfStream: false);
+            return source.Read(block);
         }
         catch (DecoderFallbackException e)
         {
-            throw new IOException($"the file is not valid in its encoding, in or after line {_nextLine}: {e.Message} Check ENCODING", e);
+            throw new IOException(
+                $"the file is not valid in its encoding: it has the bytes {Convert.ToHexString(e.BytesUnknown ?? [])} in or soon after "
+                    + $"line {_nextLine + LineEnds(_buffer.AsSpan(0, _end))}. Set ENCODING, for example to 'windows-1252'",
+                e);
         }
     }
 }

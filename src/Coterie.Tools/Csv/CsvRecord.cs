@@ -12,7 +12,7 @@ internal sealed record CsvRecord(long Line, string Text, IReadOnlyList<CsvCell> 
     public static List<CsvRecord> Read(ReadOnlyMemory<byte> sample, CsvDialect dialect, int countMax)
     {
         var records = new List<CsvRecord>();
-        var reader = new CsvReader(new MemoryStream(sample.ToArray(), writable: false), dialect);
+        var reader = new CsvReader(new StringReader(Encoding.UTF8.GetString(sample.Span)), dialect);
         while (records.Count < countMax && reader.TryRead())
         {
             var cells = Enumerable.Range(0, reader.FieldCount).Select(field => new CsvCell(Encoding.UTF8.GetString(reader.Field(field, out var isQuoted)), isQuoted));

@@ -23,7 +23,7 @@ public sealed class ExportRoundTripTests : IDisposable
         (@"WITH ENCODING = 'utf-16' AND DELIMITER = '\t'", ""),
         (@"WITH ESCAPE = '\'", ""),
         (@"WITH ESCAPE = '\' AND NULL = '\N'", null),
-        ("WITH NULL = '0' AND QUOTE = '|' AND ESCAPEFORMULAS = true AND DATETIMEFORMAT = '%d/%m/%Y %H:%M:%S.%f'", null),
+        ("WITH NULL = '0' AND QUOTE = '|' AND ESCAPEFORMULAS = false AND DATETIMEFORMAT = '%d/%m/%Y %H:%M:%S.%f'", null),
         ("WITH NULL = '|' AND DELIMITER = ';' AND DECIMALSEP = ',' AND BOOLSTYLE = 'ja,nein' AND ENCODING = 'utf-8-sig'", null),
     ];
 

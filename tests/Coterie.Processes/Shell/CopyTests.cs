@@ -104,6 +104,24 @@ public sealed class CopyTests(SharedCluster shared) : IDisposable
     }
 
     [Fact]
+    [System.Runtime.Versioning.UnsupportedOSPlatform("windows")]
+    public async Task An_export_stays_as_private_as_the_file_that_it_replaces_and_its_import_clears_its_nulls()
+    {
+        const UnixFileMode Private = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+        var (first, second) = (_directory["first.csv"], _directory["second.csv"]);
+        await File.WriteAllTextAsync(first, "");
+        File.SetUnixFileMode(first, Private);
+
+        await SucceedAsync($$"""
+            CREATE TABLE shared.cleared (k int PRIMARY KEY, a text, b set<int>); INSERT INTO shared.cleared (k, a) VALUES (1, '=1');
+            COPY shared.cleared TO '{{first}}'; UPDATE shared.cleared SET a = 'x', b = {1} WHERE k = 1;
+            COPY shared.cleared FROM '{{first}}'; COPY shared.cleared TO '{{second}}'
+            """);
+
+        Assert.Equal((Private, "1,'=1,\n"), (File.GetUnixFileMode(first), await File.ReadAllTextAsync(second)));
+    }
+
+    [Fact]
     public async Task An_import_into_an_add_wins_table_can_be_repeated_and_revives_no_deleted_row()
     {
         const string Kept = "00000000-0000-4000-8000-000000000001", Gone = "00000000-0000-4000-8000-000000000002";

@@ -47,10 +47,10 @@ public sealed class CellCodecTests
         var type = TypeOf(cqlType);
         foreach (var dialect in new[] { CsvDialect.Standard, new CsvDialect((byte)';', (byte)'\'', (byte)'\\') })
         {
-            foreach (var codec in new[] { new CellCodec(new ValueFormat(), "", EmptyCell.ByQuotes), new CellCodec(new ValueFormat { DecimalSeparator = ',', EscapesFormulas = true, True = "ja", False = "nein" }, "null", EmptyCell.ByQuotes) })
+            foreach (var codec in new[] { new CellCodec(new ValueFormat(), "", EmptyCell.ByQuotes), new CellCodec(new ValueFormat { DecimalSeparator = ',', EscapesFormulas = false, True = "ja", False = "nein" }, "null", EmptyCell.ByQuotes) })
             {
                 Assert.All(values, value => Assert.Equal(value, ThroughFile(codec, dialect, type, Convert.FromHexString(value))));
-                Assert.Equal("unset", ThroughFile(codec, dialect, type, null));
+                Assert.Equal("null", ThroughFile(codec, dialect, type, null));
             }
         }
     }
@@ -186,13 +186,21 @@ public sealed class CellCodecTests
         Assert.Throws<FormatException>(() => new CellCodec(new ValueFormat(), "", EmptyCell.ByQuotes).Encode(TypeOf("text"), [0xE9], isQuoted: false, new ArrayBufferWriter<byte>()));
 
     [Theory]
-    [InlineData(EmptyCell.ByQuotes, "text", false, "unset")]
+    [InlineData(EmptyCell.ByQuotes, "text", false, "null")]
     [InlineData(EmptyCell.ByQuotes, "text", true, "")]
-    [InlineData(EmptyCell.Null, "text", true, "unset")]
+    [InlineData(EmptyCell.Null, "text", true, "null")]
     [InlineData(EmptyCell.Text, "text", false, "")]
-    [InlineData(EmptyCell.Text, "int", true, "unset")]
+    [InlineData(EmptyCell.Text, "int", true, "null")]
     public void An_empty_cell_is_null_or_the_empty_text(EmptyCell empty, string type, bool isQuoted, string value) =>
         Assert.Equal(value, Encode(new CellCodec(new ValueFormat(), "", empty), TypeOf(type), [], isQuoted));
+
+    [Fact]
+    public void A_null_is_sent_as_unset_only_on_request()
+    {
+        var value = new ArrayBufferWriter<byte>();
+        new CellCodec(new ValueFormat(), "", EmptyCell.ByQuotes) { SkipsNulls = true }.Encode(TypeOf("int"), [], isQuoted: false, value);
+        Assert.Equal(-2, BinaryPrimitives.ReadInt32BigEndian(value.WrittenSpan));
+    }
 
     internal static WireType TypeOf(string cqlType)
     {
@@ -209,7 +217,7 @@ public sealed class CellCodecTests
     {
         var value = new ArrayBufferWriter<byte>();
         codec.Encode(type, text, isQuoted, value);
-        return BinaryPrimitives.ReadInt32BigEndian(value.WrittenSpan) == -2 ? "unset" : Convert.ToHexString(value.WrittenSpan[sizeof(int)..]);
+        return BinaryPrimitives.ReadInt32BigEndian(value.WrittenSpan) == -1 ? "null" : Convert.ToHexString(value.WrittenSpan[sizeof(int)..]);
     }
 
     private static string ThroughFile(CellCodec codec, CsvDialect dialect, WireType type, byte[]? value)
@@ -219,7 +227,7 @@ public sealed class CellCodecTests
         writer.Write("key"u8);
         codec.Write(writer, type, value is null ? (ReadOnlyMemory<byte>?)null : value);
         writer.EndRecord();
-        var reader = new CsvReader(new MemoryStream(text.WrittenSpan.ToArray()), dialect);
+        var reader = new CsvReader(new StringReader(Encoding.UTF8.GetString(text.WrittenSpan)), dialect);
         Assert.True(reader.TryRead());
         var field = reader.Field(1, out var isQuoted);
         return Encode(codec, type, field, isQuoted);

@@ -16,7 +16,7 @@ public sealed class CsvExportTests
     /// <summary>Generates text from pieces that a reader could mistake for a delimiter, a header, a number or an encoding.</summary>
     private static readonly Gen<byte[]?> Text = OneOf(
         "\\", "\\\\", "\\\"", "\\n", "c0", "C0", "c1", "c2", "refused",
-        ";", "|", "\t", ",", "\"", "\n", "\r", " ", "1", "1,50", "2.500", "=", "\uFEFF", "\0", "é", "a")
+        ";", "|", "\t", ",", "\"", "\n", "\r", " ", "1", "1,50", "2.500", "=", "'", "-", "\uFEFF", "\0", "é", "a")
         .Array[0, 3].Select(static parts => (byte[]?)Encoding.UTF8.GetBytes(string.Concat(parts)));
 
     private static readonly Dictionary<string, Gen<byte[]?>> Values = new()
@@ -40,13 +40,15 @@ public sealed class CsvExportTests
         Assert.StartsWith("row 2 has a character that windows-1252 lacks: Łódź", (await Assert.ThrowsAsync<FormatException>(() => ExportAsync(options, "é", "Łódź"))).Message, StringComparison.Ordinal);
     }
 
-    [Theory]
-    [InlineData(false, "=1+1\n-x\n'@a\na=\n", 2)]
-    [InlineData(true, "'=1+1\n'-x\n''@a\na=\n", 0)]
-    public async Task Formulas_are_escaped_or_counted(bool escapes, string text, long formulas)
+    [Fact]
+    public async Task Text_that_a_spreadsheet_would_run_is_escaped_by_default()
     {
-        var (file, export) = await ExportAsync(new ExportOptions { Values = new() { EscapesFormulas = escapes } }, "=1+1", "-x", "'@a", "a=");
-        Assert.Equal((text, formulas), (Encoding.UTF8.GetString(file), export.Formulas));
+        string[] cells = ["=1+1", "-x", "'@a", "a=", "\t+1"];
+        Assert.Equal("'=1+1\n'-x\n''@a\na=\n\"'\t+1\"\n", Encoding.UTF8.GetString((await ExportAsync(new ExportOptions(), cells)).File));
+        Assert.Equal("-1\n", Encoding.UTF8.GetString((await ExportAsync(new ExportOptions(), ["int"], [[BigEndian(-1)]])).File));
+
+        var (plain, _) = await ExportAsync(new ExportOptions { Values = new() { EscapesFormulas = false } }, cells[..3]);
+        Assert.Equal("=1+1\n-x\n'@a\n"u8, plain);
     }
 
     [Fact]
@@ -71,7 +73,7 @@ public sealed class CsvExportTests
             new MemoryStream(file), refused, table.Columns.Zip(types).ToDictionary(static pair => pair.First.Name, static pair => CellCodecTests.TypeOf(pair.Second)), writer, CancellationToken.None);
         File.Delete(refused);
 
-        var expected = rows.Select(static row => $"{row.Length:X4}{string.Concat(row.Select(static value => $"{value?.Length ?? -2:X8}{Convert.ToHexString(value ?? [])}"))}");
+        var expected = rows.Select(static row => $"{row.Length:X4}{string.Concat(row.Select(static value => $"{value?.Length ?? -1:X8}{Convert.ToHexString(value ?? [])}"))}");
         Assert.True(expected.SequenceEqual(writer.Rows.OrderBy(static row => row.Line).Select(static row => Convert.ToHexString(row.Values.Span))), $"{string.Join(' ', types)}: {ValueText.Escape(Encoding.UTF8.GetString(file))}");
     }
 

@@ -116,8 +116,8 @@ public sealed class CsvImportTests : IDisposable
     /// <summary>A stream that throws at the end of the text.</summary>
     private sealed class BrokenStream(string text) : MemoryStream(Encoding.UTF8.GetBytes(text))
     {
-        public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) =>
-            Position < Length ? base.ReadAsync(buffer, cancellationToken) : throw new IOException("the disk is gone");
+        public override int Read(byte[] buffer, int offset, int count) =>
+            Position < Length ? base.Read(buffer, offset, count) : throw new IOException("the disk is gone");
     }
 
     private sealed class Writer : IRowWriter

@@ -1,4 +1,3 @@
-using System.Text;
 using Coterie.Tools.Copy;
 using Coterie.Tools.Csv;
 
@@ -74,7 +73,7 @@ public sealed class RowEncoderTests : IDisposable
         var layout = FileLayout.ByPosition(CsvDialect.Standard, columns?.Select(table.Column).ToList() ?? table.Columns, new ImportOptions());
         var types = table.Columns.ToDictionary(static column => column.Name, static column => CellCodecTests.TypeOf(column.Name == "note" ? "text" : "int"));
         var encoder = new RowEncoder(table, layout, new CellCodec(new ValueFormat(), "", EmptyCell.ByQuotes), types, timeToLive: 60);
-        var reader = new CsvReader(new MemoryStream(Encoding.UTF8.GetBytes(line)), CsvDialect.Standard);
+        var reader = new CsvReader(new StringReader(line), CsvDialect.Standard);
         Assert.True(reader.TryRead());
         return encoder.Encode(reader);
     }

@@ -33,7 +33,7 @@ public sealed class CsvReaderTests
     {
         var expected = Enumerable.Range(1, 300).Select(static i => (First: new string('x', i * 31), Second: $"\n\"{i}")).ToList();
         var text = string.Concat(expected.Select(static row => $"{row.First},\"{row.Second.Replace("\"", "\"\"", StringComparison.Ordinal)}\"\r\n"));
-        var reader = new CsvReader(new MemoryStream(Encoding.UTF8.GetBytes(text)), CsvDialect.Standard);
+        var reader = new CsvReader(new StringReader(text), CsvDialect.Standard);
         Assert.All(expected, row =>
         {
             Assert.True(reader.TryRead());
@@ -46,25 +46,33 @@ public sealed class CsvReaderTests
     [Theory]
     [InlineData("utf-16")]
     [InlineData("utf-16BE")]
-    public async Task UTF_16_is_detected_from_the_first_bytes(string encoding)
+    public void UTF_16_is_read_by_its_byte_order_mark(string name)
     {
-        var bytes = Encoding.GetEncoding(encoding).GetBytes("é,ü");
-        byte[] marked = [.. Encoding.GetEncoding(encoding).GetPreamble(), .. bytes];
-        byte[] plain = Encoding.GetEncoding(encoding).GetBytes("id,ü");
-        Assert.Equal("1:é|ü", Read(await CsvEncoding.AsUtf8Async(new MemoryStream(marked), encoding: null, CancellationToken.None), CsvDialect.Standard));
-        Assert.Equal("1:id|ü", Read(await CsvEncoding.AsUtf8Async(new MemoryStream(plain), encoding: null, CancellationToken.None), CsvDialect.Standard));
+        var encoding = Encoding.GetEncoding(name);
+        Assert.Equal("1:é|ü", Read(new MemoryStream([.. encoding.Preamble, .. encoding.GetBytes("é,ü")]), CsvDialect.Standard));
     }
 
     [Fact]
-    public async Task Windows_1252_is_read_if_it_is_specified() =>
-        Assert.Equal("1:é|€", Read(await CsvEncoding.AsUtf8Async(new MemoryStream([0xE9, (byte)',', 0x80]), CsvEncoding.Named("cp1252"), CancellationToken.None), CsvDialect.Standard));
+    public void Windows_1252_is_read_if_it_is_specified() =>
+        Assert.Equal("1:é|€", Read(new MemoryStream([0xE9, (byte)',', 0x80]), CsvDialect.Standard, CsvEncoding.Named("cp1252")));
+
+    [Fact]
+    public void Bytes_that_are_not_UTF_8_are_an_error_that_names_their_place()
+    {
+        var text = $"\uFEFF{string.Concat(Enumerable.Repeat("a,🍵 and some more text\n", 20_000))}";
+        Assert.DoesNotContain('\uFFFD', Read(text, CsvDialect.Standard));
+
+        var file = new MemoryStream([.. Encoding.UTF8.GetBytes(text), 0xE9, (byte)'a']);
+        var error = Assert.Throws<IOException>(() => Read(file, CsvDialect.Standard));
+        Assert.Matches("E9 in or soon after line (19[89]..|2000.)\\. Set ENCODING", error.Message);
+    }
 
     private static string Read(string text, CsvDialect dialect) => Read(new MemoryStream(Encoding.UTF8.GetBytes(text)), dialect);
 
-    private static string Read(Stream stream, CsvDialect dialect)
+    private static string Read(Stream stream, CsvDialect dialect, Encoding? encoding = null)
     {
         var records = new List<string>();
-        var reader = new CsvReader(stream, dialect);
+        var reader = new CsvReader(CsvEncoding.Open(stream, encoding), dialect);
         while (reader.TryRead())
         {
             var fields = Enumerable.Range(0, reader.FieldCount).Select(field => Encoding.UTF8.GetString(reader.Field(field, out var isQuoted)) is var text && isQuoted ? "*" + text : text);

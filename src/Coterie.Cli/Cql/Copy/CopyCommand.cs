@@ -8,7 +8,8 @@ using Microsoft.AspNetCore.WebUtilities;
 namespace Coterie.Cli.Cql.Copy;
 
 /// <summary>Runs COPY. Progress goes to standard error, because the rows may go to standard output.</summary>
-internal sealed class CopyCommand(CqlServer server, ConsistencyLevel level, string keyspaceInUse)
+/// <param name="level">The level that the user has chosen, if any. By default an export reads at QUORUM, so that it lacks no rows.</param>
+internal sealed class CopyCommand(CqlServer server, ConsistencyLevel? level, string keyspaceInUse)
 {
     /// <summary>How much of a pipe is kept in memory. A longer input is kept in a temporary file.</summary>
     private const int PipeMemoryBytes = 16 * 1024 * 1024;
@@ -60,7 +61,9 @@ internal sealed class CopyCommand(CqlServer server, ConsistencyLevel level, stri
     private async Task<bool> ImportAsync(CopyStatement statement, CopyTable table, CancellationToken cancellationToken)
     {
         var options = CopyOptions.ForImport(statement) with { Report = Console.Error.WriteLine, WarnsOfEndMark = statement.Path is null };
-        var import = new CsvImport(server, level, table, options);
+        var import = level is ConsistencyLevel.Serial or ConsistencyLevel.LocalSerial
+            ? throw new FormatException("COPY FROM cannot write at a serial level: choose another with CONSISTENCY")
+            : new CsvImport(server, level ?? CqlShell.DefaultLevel, table, options);
         List<string?> paths = statement.Path is null ? [null] : [.. FilePatterns.Find(statement.Path)];
         var refusedPath = statement.Options.GetValueOrDefault("ERRFILE") is { Length: > 0 } given ? FilePath.Expand(given) : null;
         var results = new List<ImportResult>();
@@ -119,7 +122,7 @@ internal sealed class CopyCommand(CqlServer server, ConsistencyLevel level, stri
 
     private async Task<bool> ExportAsync(CopyStatement statement, CopyTable table, CancellationToken cancellationToken)
     {
-        var export = new CsvExport(server, level, table, CopyOptions.ForExport(statement));
+        var export = new CsvExport(server, level ?? ConsistencyLevel.Quorum, table, CopyOptions.ForExport(statement));
         using var progress = new CopyProgress(() => export.Written, static () => 0);
         if (statement.Path is null or "/dev/stdout")
         {
@@ -136,14 +139,6 @@ internal sealed class CopyCommand(CqlServer server, ConsistencyLevel level, stri
         }
 
         progress.Finish("written");
-        if (export.Formulas > 0)
-        {
-            Console.Error.WriteLine(string.Create(
-                CultureInfo.InvariantCulture,
-                $"{export.Formulas:N0} {(export.Formulas == 1 ? "cell begins" : "cells begin")} with =, +, - or @, which a spreadsheet "
-                    + $"takes for a formula. To keep such cells as text, use ESCAPEFORMULAS = true with both TO and FROM."));
-        }
-
         return true;
     }
 }

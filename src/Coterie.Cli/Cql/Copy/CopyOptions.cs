@@ -24,7 +24,7 @@ internal sealed class CopyOptions
     private static readonly string[] OfValues =
     [
         "BOOLSTYLE", "DATETIMEFORMAT", "DECIMALSEP", "DELIMITER", "EMPTY", "ESCAPEFORMULAS", "ESCAPETWICE", "NULL", "NULLVAL", "QUOTE",
-        "SKIPCOLS", "THOUSANDSSEP", "TTL",
+        "SKIPCOLS", "SKIPNULLS", "THOUSANDSSEP", "TTL",
     ];
 
     private readonly Dictionary<string, string> _left;
@@ -51,6 +51,7 @@ internal sealed class CopyOptions
             Values = options.Format() with { ThousandsSeparator = options.Character("THOUSANDSSEP") is { } thousands ? (char)thousands : null },
             Null = options.Null(),
             Empty = options.Take("EMPTY", Empty),
+            SkipsNulls = options.Take<bool?>("SKIPNULLS", Boolean) ?? false,
             SkippedColumns = options.Take("SKIPCOLS", static text => text.Split(',').Select(static name => name.Trim()).ToHashSet()) ?? [],
             SkippedRows = options.Take<long?>("SKIPROWS", Number) ?? 0,
             RowsMax = options.Take<long?>("MAXROWS", NumberOrNone) ?? long.MaxValue,
@@ -132,7 +133,7 @@ internal sealed class CopyOptions
             True = words[0].Trim(),
             False = words[1].Trim(),
             DateTime = Take("DATETIMEFORMAT", static text => new DateTimePattern(text)),
-            EscapesFormulas = Take<bool?>("ESCAPEFORMULAS", Boolean) ?? false,
+            EscapesFormulas = Take<bool?>("ESCAPEFORMULAS", Boolean) ?? true,
         };
     }
 

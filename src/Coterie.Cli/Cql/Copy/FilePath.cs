@@ -10,7 +10,7 @@ internal static class FilePath
     public static string Expand(string path) =>
         path.StartsWith("~/", StringComparison.Ordinal) ? Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), path[2..]) : path;
 
-    /// <summary>Writes a file atomically, through a temporary file and a rename. Paths under /dev/ are written directly.</summary>
+    /// <summary>Writes a file atomically, with the mode of the one that it replaces. Paths under /dev/ are written directly.</summary>
     /// <exception cref="IOException">The file cannot be written.</exception>
     public static async Task WriteWholeAsync(string path, Func<Stream, Task> write)
     {
@@ -20,6 +20,11 @@ internal static class FilePath
         {
             await using (var file = new FileStream(written, isFile ? FileMode.Create : FileMode.Open, FileAccess.Write, FileShare.Read, bufferSize: 0))
             {
+                if (isFile && !OperatingSystem.IsWindows() && File.Exists(path))
+                {
+                    File.SetUnixFileMode(file.SafeFileHandle, File.GetUnixFileMode(path));
+                }
+
                 await TerminalOutput.WriteBytesAsync(file, write);
             }
 

@@ -22,12 +22,11 @@ internal static class Script
         }
     }
 
-    /// <summary>Runs a script in UTF-8 or UTF-16, with or without a byte-order mark. Other encodings are rejected.</summary>
+    /// <summary>Runs a script in UTF-8, or in UTF-16 with a byte-order mark. Other encodings are rejected.</summary>
     /// <inheritdoc cref="RunAsync(CqlShell, TextReader, string?, CancellationToken)"/>
     public static async Task<bool> RunAsync(CqlShell shell, Stream script, string? file, CancellationToken cancellationToken)
     {
-        var strict = new UTF8Encoding(encoderShouldEmitUTF8Identifier: true, throwOnInvalidBytes: true);
-        using var text = new StreamReader(await CsvEncoding.AsUtf8Async(script, encoding: null, cancellationToken), strict, detectEncodingFromByteOrderMarks: false);
+        using var text = CsvEncoding.Open(script);
         try
         {
             return await RunAsync(shell, text, file, cancellationToken);
