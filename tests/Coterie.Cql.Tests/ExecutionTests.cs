@@ -27,23 +27,23 @@ public sealed class ExecutionTests
         _db.Create("CREATE TABLE t (k int PRIMARY KEY, i int, n bigint, t text, d decimal)");
         Assert.Equal(["0|0|0|null|null"], _db.Read("SELECT count(*), sum(i), avg(n), max(t), k FROM t"));
         _db.Write("INSERT INTO t (k, i, n, t, d) VALUES (1, 2147483647, 5, 'b', 1.5)");
-        _db.Write("INSERT INTO t (k, i, n, t, d) VALUES (2, 2, 10, 'a', 2.25)");
+        _db.Write("INSERT INTO t (k, i, n, t, d) VALUES (2, -2, 10, 'a', 2.25)");
         _db.Write("INSERT INTO t (k) VALUES (3)");
-        Assert.Equal(["-2147483647|7|a|b|3"], _db.Read("SELECT sum(i), avg(n), min(t), max(t), count(*) FROM t"));
+        Assert.Equal(["2147483645|7|a|b|3"], _db.Read("SELECT sum(i), avg(n), min(t), max(t), count(*) FROM t"));
         Assert.Equal(["2147483647"], _db.Read("SELECT max(i) FROM t WHERE t > 'a' ALLOW FILTERING"));
         _db.Write("INSERT INTO t (k, d) VALUES (4, 1e-2000000000)");
         Assert.Throws<CqlInvalidException>(() => _db.Read("SELECT sum(d) FROM t"));
     }
 
     [Fact]
-    public void The_average_of_decimals_is_rounded_after_each_row()
+    public void The_average_of_decimals_is_rounded_to_the_largest_scale_and_halves_to_even()
     {
         _db.Create("CREATE TABLE t (p int, c int, d decimal, PRIMARY KEY (p, c))");
         _db.Write("INSERT INTO t (p, c, d) VALUES (1, 1, 55.3)");
         _db.Write("INSERT INTO t (p, c, d) VALUES (1, 2, -383)");
-        Assert.Equal(["-163.9|-327.7"], _db.Read("SELECT avg(d), sum(d) FROM t"));
+        Assert.Equal(["-163.8|-327.7"], _db.Read("SELECT avg(d), sum(d) FROM t"));
         _db.Write("INSERT INTO t (p, c, d) VALUES (1, 3, 1.25)");
-        Assert.Equal(["-108.85|-326.45"], _db.Read("SELECT avg(d), sum(d) FROM t"));
+        Assert.Equal(["-108.82|-326.45"], _db.Read("SELECT avg(d), sum(d) FROM t"));
     }
 
     [Fact]

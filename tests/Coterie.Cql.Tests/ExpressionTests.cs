@@ -87,6 +87,52 @@ public sealed class ExpressionTests
         Assert.Equal(["1.5E308"], _db.Read("SELECT toJson(avg(v)) FROM t"));
     }
 
+    [Theory]
+    [InlineData("sum(n)")]
+    [InlineData("sum(big)")]
+    [InlineData("n * 2")]
+    [InlineData("n + n")]
+    [InlineData("-least")]
+    [InlineData("abs(least)")]
+    [InlineData("least / -1")]
+    [InlineData("exp(n)")]
+    [InlineData("CAST(big AS int)")]
+    [InlineData("CAST(n AS tinyint)")]
+    [InlineData("CAST(real AS bigint)")]
+    [InlineData("CAST(real * real AS varint)")]
+    [InlineData("collection_sum(many)")]
+    public void An_integer_that_overflows_is_an_error(string selected)
+    {
+        _db.Create("CREATE TABLE t (k int PRIMARY KEY, n int, least int, big bigint, real double, many list<int>)");
+        foreach (var key in new[] { 1, 2 })
+        {
+            _db.Write("INSERT INTO t (k, n, least, big, real, many) "
+                + $"VALUES ({key}, {int.MaxValue}, {int.MinValue}, {long.MaxValue}, 1e300, [{int.MaxValue}, 1])");
+        }
+
+        Assert.Throws<CqlFunctionException>(() => _db.Read($"SELECT {selected} FROM t"));
+        Assert.Equal(["4294967294|2147483647"], _db.Read("SELECT toJson(sum(CAST(n AS bigint))), toJson(avg(n)) FROM t"));
+    }
+
+    [Fact]
+    public void An_average_of_decimals_is_rounded_once()
+    {
+        _db.Create("CREATE TABLE t (k int, n int, v decimal, PRIMARY KEY (k, n))");
+        for (var row = 0; row < 1_000; row++)
+        {
+            _db.Write($"INSERT INTO t (k, n, v) VALUES (1, {row}, {(row < 500 ? "1.00" : "3.00")})");
+        }
+
+        Assert.Equal(["2.00"], _db.Read("SELECT toJson(avg(v)) FROM t"));
+    }
+
+    [Fact]
+    public void A_constant_TTL_that_the_table_forbids_is_refused_when_the_statement_is_prepared()
+    {
+        _db.Create("CREATE TABLE t (k int PRIMARY KEY) WITH max_ttl = 60");
+        Assert.Throws<CqlInvalidException>(() => _db.Compile<Plans.Plan>("INSERT INTO t (k) VALUES (?) USING TTL 61"));
+    }
+
     [Fact]
     public void Parts_of_collections_have_write_times()
     {

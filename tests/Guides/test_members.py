@@ -256,14 +256,14 @@ def test_leaving_out_a_data_centre(site, page):
     shop.create(west, "'dc1': 1, 'dc2': 1")
     read_in_east = "coterie cql --consistency LOCAL_ONE -e 'SELECT id FROM shop.orders'"
 
-    page.says("`replication_factor` [does not change]")
+    page.says("A statement that leaves one out is refused")
     alter = page.step("ALTER KEYSPACE")
-    west.type(alter.replace("'dc1': 5", "'replication_factor': 2"))
+    assert "leaves out dc2" in west.type(alter.replace("5", "1"), status=1)
     assert west.rows("SELECT replication FROM system_schema.keyspaces WHERE keyspace_name = 'shop'", "ONE")[0]["replication"]["dc2"] == "1"
     east.type(read_in_east)
 
-    page.says("name each of them: one that is left out loses its copies.")
-    west.type(alter.replace("5", "1"))
+    page.says("the factor 0 removes its copies")
+    west.type(alter.replace("5", "1, 'dc2': 0"))
     shop.settle(west, 2)
     assert "Unavailable" in east.type(read_in_east, status=1)
     assert shop.ids_of_sole_survivor(west, [east]) == ORDERS

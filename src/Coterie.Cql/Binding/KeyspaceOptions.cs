@@ -10,10 +10,11 @@ namespace Coterie.Cql.Binding;
 /// <summary>The WITH options of CREATE and ALTER KEYSPACE. An option that is not given is null.</summary>
 internal sealed record KeyspaceOptions(ReplicationStrategy? Replication, bool? DurableWrites, KeyspaceConsistency? Consistency)
 {
-    private const string LocatorPrefix = "org.apache.cassandra.locator.";
-    private const string ReplicationFactor = "replication_factor";
+    public const string ReplicationFactor = "replication_factor";
 
-    /// <summary>Cassandra's default replication factor, which ALTER KEYSPACE gives to a data centre that has none.</summary>
+    private const string LocatorPrefix = "org.apache.cassandra.locator.";
+
+    /// <summary>The factor of a data centre for which ALTER KEYSPACE has none. <see cref="ReplicationChange"/> then refuses it.</summary>
     private const int DefaultFactor = 1;
 
     /// <summary>Follows a factor of a new keyspace that is to rise to three, as in <c>'dc1': '1+'</c>.</summary>
@@ -55,41 +56,14 @@ internal sealed record KeyspaceOptions(ReplicationStrategy? Replication, bool? D
     /// <summary>Refuses copies in a data centre that has no nodes.</summary>
     public void CheckDatacenters(ClusterMetadata metadata)
     {
-        if (Replication is NetworkTopologyStrategy topology
-            && WithoutNodes(topology.ReplicationFactors.Keys, metadata) is [var unknown, ..])
+        if (Replication is NetworkTopologyStrategy topology && metadata.IsBootstrapped
+            && topology.ReplicationFactors.Keys.Except(metadata.Nodes.Values.Select(static node => node.Datacenter)).FirstOrDefault()
+                is { } unknown)
         {
             throw new CqlConfigurationException(
                 $"Unrecognized strategy option {{{unknown}}} passed to NetworkTopologyStrategy: there is no such data centre");
         }
     }
-
-    /// <summary>Returns a warning if the statement lowers a replication factor, or if existing data centres ignore its factor; else null.</summary>
-    public static string? Warning(AlterKeyspaceStatement alter, ReplicationStrategy before, ReplicationStrategy after, ClusterMetadata metadata)
-    {
-        if (before is not NetworkTopologyStrategy { ReplicationFactors: var old } || after is not NetworkTopologyStrategy { ReplicationFactors: var factors })
-        {
-            return Copies(after) < Copies(before) ? Lowered($"from {Copies(before)} to {Copies(after)}") : null;
-        }
-
-        // A keyspace that was dropped while a data centre left still names it, but has no copies there.
-        old = old.RemoveRange(WithoutNodes(old.Keys, metadata));
-        var lowered = old.Where(one => factors.GetValueOrDefault(one.Key) < one.Value).Select(one => $"from {one.Value} to {factors.GetValueOrDefault(one.Key)} in {one.Key}").ToList();
-        var given = OptionValues.Map(alter.Options.First(static option => option.Name == "replication"));
-        var ignoring = given.TryGetValue(ReplicationFactor, out var factor) ? factors.Keys.Where(name => !given.ContainsKey(name) && factors[name] != Factor(factor, ReplicationFactor)).ToList() : [];
-        var omitted = factor is null ? old.Keys.Except(factors.Keys).Except(given.Keys).ToList() : [];
-        var remedy = omitted.Count == 0 ? ""
-            : $". To keep those in {string.Join(", ", omitted)}, repeat the statement with a factor for every data centre";
-        return lowered.Count > 0 ? Lowered(string.Join(", ", lowered)) + remedy
-            : ignoring.Count > 0 ? $"replication_factor applies only to data centres that have no factor yet. To change the factor of {string.Join(", ", ignoring)}, give it by name"
-            : null;
-
-        string Lowered(string change) => $"The replication factor of keyspace '{alter.Name}' is lowered {change}; the other copies will be deleted";
-
-        static int Copies(ReplicationStrategy strategy) => strategy.FactorsSeenFrom("").Values.Sum();
-    }
-
-    private static List<string> WithoutNodes(IEnumerable<string> datacenters, ClusterMetadata metadata) =>
-        metadata.IsBootstrapped ? [.. datacenters.Except(metadata.Nodes.Values.Select(static node => node.Datacenter))] : [];
 
     private static KeyspaceConsistency BindConsistency(OptionSyntax option) => option.Value?.Text switch
     {

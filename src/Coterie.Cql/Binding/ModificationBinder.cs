@@ -329,11 +329,11 @@ internal sealed class ModificationBinder
     private static ImmutableArray<ColumnWrite> InOrder(List<ColumnWrite> writes, ColumnKind kind) =>
         [.. writes.Where(w => w.Column.Kind == kind).OrderBy(w => w.Column.Id)];
 
-    private StampTerms Stamps(UsingClause clause, bool isInsert) => new(
+    private StampTerms Stamps(UsingClause clause, bool isInsert) => new StampTerms(
         clause.Timestamp is null ? null : _terms.Bind(clause.Timestamp, NativeType.BigInt, "[timestamp]"),
         clause.TimeToLive is null ? null : _terms.Bind(clause.TimeToLive, NativeType.Int, "[ttl]"),
         _table.Options,
-        isInsert);
+        isInsert).Checked();
 
     private ColumnSchema Column(string name) => _table.RequiredColumn(name);
 }

@@ -42,8 +42,19 @@ internal static class SchemaBinder
         return Plan(new CreateKeyspace(keyspace, create.IfNotExists), "CREATED", create.Name, null);
     }
 
-    public static SchemaPlan Bind(AlterKeyspaceStatement alter, Scope scope)
+    public static Plan Bind(AlterKeyspaceStatement alter, Scope scope)
     {
+        if (alter.Name is "system_auth" or "system_traces" or "system_distributed")
+        {
+            // Scripts that set up Cassandra raise the replication of these, and stop at an error.
+            return new NothingPlan
+            {
+                Warning = $"Nothing was changed, and nothing needs to be: Coterie has no replication to set for {alter.Name}",
+                Markers = [],
+                PartitionKeyMarkers = [],
+            };
+        }
+
         scope.RefuseSystem(alter.Name);
         var before = scope.Metadata.Keyspaces.GetValueOrDefault(alter.Name)?.RequestedReplication;
         var options = KeyspaceOptions.Bind(alter.Options, scope.Metadata, before);
@@ -55,7 +66,7 @@ internal static class SchemaBinder
         }
 
         var warning = before is not null && options.Replication is { } after
-            ? KeyspaceOptions.Warning(alter, before, after, scope.Metadata)
+            ? new ReplicationChange(alter, before, after, scope.Metadata).Check()
             : null;
         return Plan(new AlterKeyspace(alter.Name, alter.IfExists, options.Replication, options.DurableWrites, options.Consistency), "UPDATED", alter.Name, null, warning);
     }

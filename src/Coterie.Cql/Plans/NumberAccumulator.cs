@@ -6,7 +6,7 @@ using Coterie.Model.Types;
 
 namespace Coterie.Cql.Plans;
 
-/// <summary>Computes sum and avg in the input type. As in Cassandra, sums wrap on overflow, and integer averages are integers.</summary>
+/// <summary>Computes sum and avg in the input type. An average of integers is an integer, and a sum that overflows is an error.</summary>
 internal abstract class NumberAccumulator(bool isAverage) : Accumulator
 {
     private long _count;
@@ -20,7 +20,7 @@ internal abstract class NumberAccumulator(bool isAverage) : Accumulator
     public static NumberAccumulator Of(CqlType type, bool isAverage) =>
         type.Equals(NativeType.Float) || type.Equals(NativeType.Double) ? new FloatingAccumulator(type.Equals(NativeType.Float), isAverage)
         : type.Equals(NativeType.Decimal) ? new DecimalAccumulator(isAverage)
-        : BytesOf(type) is { } bytes ? new IntegerAccumulator(bytes, isAverage)
+        : Numbers.IsWhole(type) ? new IntegerAccumulator(type, isAverage)
         : throw new CqlInvalidException($"Values of type {type.CqlName} cannot be added up");
 
     public override void Add(ReadOnlySpan<byte> value)
@@ -35,36 +35,26 @@ internal abstract class NumberAccumulator(bool isAverage) : Accumulator
 
     protected abstract void AddNumber(ReadOnlySpan<byte> value);
 
-    /// <summary>The size of an integer type in bytes; 0 for varint; null for any other type.</summary>
-    private static int? BytesOf(CqlType type) =>
-        type.Equals(NativeType.TinyInt) ? sizeof(sbyte)
-        : type.Equals(NativeType.SmallInt) ? sizeof(short)
-        : type.Equals(NativeType.Int) ? sizeof(int)
-        : type.Equals(NativeType.BigInt) || type.Equals(NativeType.Counter) ? sizeof(long)
-        : type.Equals(NativeType.Varint) ? 0
-        : null;
-
-    private sealed class IntegerAccumulator(int bytes, bool isAverage) : NumberAccumulator(isAverage)
+    private sealed class IntegerAccumulator(CqlType type, bool isAverage) : NumberAccumulator(isAverage)
     {
         private BigInteger _large;
         private Int128 _total;
 
         public override void Write(IBufferWriter<byte> destination)
         {
-            if (bytes == 0)
+            try
             {
-                Wire.WriteBytes(destination, (_large / Divisor).ToByteArray(isBigEndian: true));
-                return;
+                Wire.WriteBytes(destination, Numbers.FromInteger(type, (_large + _total) / Divisor));
             }
-
-            Span<byte> value = stackalloc byte[16];
-            BinaryPrimitives.WriteInt128BigEndian(value, _total / Divisor);
-            Wire.WriteBytes(destination, value[^bytes..]);
+            catch (OverflowException e)
+            {
+                throw new CqlFunctionException("sum", [type.CqlName], $"the function 'sum' cannot be computed: {e.Message}");
+            }
         }
 
         protected override void AddNumber(ReadOnlySpan<byte> value)
         {
-            if (bytes == 0)
+            if (value.Length > sizeof(long))
             {
                 _large += new BigInteger(value, isBigEndian: true);
                 return;
@@ -125,20 +115,13 @@ internal abstract class NumberAccumulator(bool isAverage) : Accumulator
         }
     }
 
-    /// <summary>
-    /// Sums decimals exactly. As in Cassandra, an average is a running mean, rounded at each step to the largest scale so far, so its last
-    /// digit depends on the input order.
-    /// </summary>
+    /// <summary>Sums decimals exactly. An average is rounded once, to the largest scale of the values.</summary>
     private sealed class DecimalAccumulator(bool isAverage) : NumberAccumulator(isAverage)
     {
-        private BigDecimal _result;
+        private BigDecimal _total;
 
-        public override void Write(IBufferWriter<byte> destination) => Wire.WriteBytes(destination, _result.ToBytes());
+        public override void Write(IBufferWriter<byte> destination) => Wire.WriteBytes(destination, _total.DivideEvenly(Divisor).ToBytes());
 
-        protected override void AddNumber(ReadOnlySpan<byte> value)
-        {
-            var number = BigDecimal.Read(value);
-            _result += IsAverage ? (number + -_result).DivideEvenly(_count + 1) : number;
-        }
+        protected override void AddNumber(ReadOnlySpan<byte> value) => _total += BigDecimal.Read(value);
     }
 }

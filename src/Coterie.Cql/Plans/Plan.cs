@@ -179,7 +179,11 @@ public sealed class SchemaPlan : Plan
 }
 
 /// <summary>A plan that succeeds without doing anything, such as DROP … IF EXISTS on a missing object.</summary>
-public sealed class NothingPlan : Plan;
+public sealed class NothingPlan : Plan
+{
+    /// <summary>Sent to the client.</summary>
+    public string? Warning { get; init; }
+}
 
 public sealed class UsePlan : Plan
 {

@@ -17,14 +17,20 @@ internal sealed class StampTerms(BoundTerm? timestamp, BoundTerm? timeToLive, Ta
     public bool GivesTimestamp(BoundValues values) =>
         timestamp is not null && !(timestamp is BoundMarker marker && marker.Index < values.Count && values.State(marker.Index) == ValueState.Unset);
 
-    public CellStamp Evaluate(scoped in TermContext context, scoped in StampContext stamp)
+    /// <summary>Refuses a constant TTL when the statement is prepared, so that a bulk load does not blame each of its rows.</summary>
+    public StampTerms Checked()
     {
-        var seconds = TimeToLive(context);
-        if (!table.AllowsTimeToLive(seconds))
+        if (timeToLive is ConstantTerm)
         {
-            throw new CqlInvalidException($"A TTL must be from 1 to the table's max_ttl of {table.MaxTimeToLiveSeconds}, but was {seconds}");
+            AllowedTimeToLive(new TermContext(new BoundValues()));
         }
 
+        return this;
+    }
+
+    public CellStamp Evaluate(scoped in TermContext context, scoped in StampContext stamp)
+    {
+        var seconds = AllowedTimeToLive(context);
         var given = Timestamp(timestamp, context);
         return new CellStamp(stamp.IsConditional ? stamp.Timestamp : given ?? stamp.Timestamp, stamp.Created, seconds, ExpiresAt(seconds, stamp))
         {
@@ -67,6 +73,10 @@ internal sealed class StampTerms(BoundTerm? timestamp, BoundTerm? timeToLive, Ta
             ? expires
             : throw new CqlInvalidException($"By the request's own time, {stamp.NowSeconds}, the value would have expired {created - expires} seconds before it is written");
     }
+
+    private int AllowedTimeToLive(scoped in TermContext context) => TimeToLive(context) is var seconds && table.AllowsTimeToLive(seconds)
+        ? seconds
+        : throw new CqlInvalidException($"A TTL must be from 1 to the table's max_ttl of {table.MaxTimeToLiveSeconds}, but was {seconds}");
 
     /// <summary>The TTL in seconds; 0 means no expiry.</summary>
     private int TimeToLive(scoped in TermContext context)

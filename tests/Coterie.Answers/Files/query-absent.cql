@@ -331,18 +331,40 @@ INSERT INTO means (p, c, d) VALUES (2, 2, -383)
 --
 ok
 
+@ skip an average is rounded once
 SELECT avg(d), sum(d) FROM means
 --
 system.avg(d) decimal | system.sum(d) decimal
 128.237 | 769.425
 
+# The columns of that answer which are the same here.
+SELECT sum(d) FROM means
+--
+system.sum(d) decimal
+769.425
+
+@ skip an average is rounded once
 SELECT p, avg(d), sum(d) FROM means GROUP BY p
 --
 p int | system.avg(d) decimal | system.sum(d) decimal
 1 | 274.281 | 1097.125
 2 | -163.9 | -327.7
 
+# The columns of that answer which are the same here.
+SELECT p, sum(d) FROM means GROUP BY p
+--
+p int | system.sum(d) decimal
+1 | 1097.125
+2 | -327.7
+
+@ skip an average is rounded once
 SELECT avg(d), sum(d) FROM means WHERE p = 1 AND c > 1
 --
 system.avg(d) decimal | system.sum(d) decimal
 365.541 | 1096.625
+
+# The columns of that answer which are the same here.
+SELECT sum(d) FROM means WHERE p = 1 AND c > 1
+--
+system.sum(d) decimal
+1096.625

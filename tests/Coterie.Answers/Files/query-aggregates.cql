@@ -38,6 +38,7 @@ APPLY BATCH
 --
 ok
 
+@ skip an overflow is an error
 SELECT sum(ti), sum(si), sum(i), sum(b) FROM numbers WHERE k = 1
 --
 system.sum(ti) tinyint | system.sum(si) smallint | system.sum(i) int | system.sum(b) bigint

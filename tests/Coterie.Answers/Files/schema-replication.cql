@@ -71,15 +71,18 @@ ALTER KEYSPACE alter_defaults WITH replication = {'class': 'NetworkTopologyStrat
 --
 schema UPDATED KEYSPACE
 
+@ skip falling to one copy is refused
 ALTER KEYSPACE alter_defaults WITH replication = {'class': 'SimpleStrategy'}
 --
 schema UPDATED KEYSPACE
 
+@ skip the ALTER above is refused
 SELECT replication FROM system_schema.keyspaces WHERE keyspace_name = 'alter_defaults'
 --
 replication map<text, text>
 {'class': 'org.apache.cassandra.locator.SimpleStrategy', 'replication_factor': '1'}
 
+@ skip the ALTER above is refused, so this one changes nothing
 ALTER KEYSPACE alter_defaults WITH replication = {'class': 'NetworkTopologyStrategy', 'datacenter1': 3}
 --
 schema UPDATED KEYSPACE
@@ -97,6 +100,7 @@ ALTER KEYSPACE alter_defaults WITH replication = {'class': 'NetworkTopologyStrat
 --
 ok
 
+@ skip a factor that would be ignored is refused
 ALTER KEYSPACE alter_defaults WITH replication = {'class': 'NetworkTopologyStrategy', 'replication_factor': 2}
 --
 ok

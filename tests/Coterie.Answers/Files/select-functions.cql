@@ -51,15 +51,29 @@ SELECT writetime(name), writetime(items) FROM things WHERE id = 2
 writetime(name) bigint | writetime(items) list<bigint>
 null | null
 
+@ skip an overflow is an error
 SELECT cast(n AS text), cast(n AS bigint), cast(big AS int), cast(price AS int), cast(d AS int), cast(f AS text) FROM things WHERE id = 1
 --
 cast(n as text) text | cast(n as bigint) bigint | cast(big as int) int | cast(price as int) int | cast(d as int) int | cast(f as text) text
 '-7' | -7 | 705032704 | 12 | 2 | '1.5'
 
+# The columns of that answer which are the same here.
+SELECT cast(n AS text), cast(n AS bigint), cast(price AS int), cast(d AS int), cast(f AS text) FROM things WHERE id = 1
+--
+cast(n as text) text | cast(n as bigint) bigint | cast(price as int) int | cast(d as int) int | cast(f as text) text
+'-7' | -7 | 12 | 2 | '1.5'
+
+@ skip an overflow is an error
 SELECT cast(small AS tinyint), cast(v AS bigint), cast(price AS double), cast(d AS decimal), cast(ok AS text) FROM things WHERE id = 1
 --
 cast(small as tinyint) tinyint | cast(v as bigint) bigint | cast(price as double) double | cast(d as decimal) decimal | cast(ok as text) text
 44 | -6101065172474983726 | 12.345 | 2.75 | 'true'
+
+# The columns of that answer which are the same here.
+SELECT cast(price AS double), cast(d AS decimal), cast(ok AS text) FROM things WHERE id = 1
+--
+cast(price as double) double | cast(d as decimal) decimal | cast(ok as text) text
+12.345 | 2.75 | 'true'
 
 SELECT cast(at AS date), cast(at AS text), cast(day AS timestamp), cast(day AS text), cast(tu AS timestamp), cast(tu AS date) FROM things WHERE id = 1
 --

@@ -157,10 +157,17 @@ k int | f float | g double
 17 | 5.0 | null
 
 # Functions of numbers.
+@ skip an overflow is an error
 SELECT i + 1, i * 2, t + b, i / 2, i % 10 FROM numbers WHERE k = 1
 --
 i + 1 int | i * 2 int | t + b bigint | i / 2 int | i % 10 int
 -2147483648 | -2 | -9223372036854775682 | 1073741823 | 7
+
+# The columns of that answer which are the same here.
+SELECT i / 2, i % 10 FROM numbers WHERE k = 1
+--
+i / 2 int | i % 10 int
+1073741823 | 7
 
 SELECT -s, -(s + 1), 2 * (s - 1) FROM numbers WHERE k = 1
 --
@@ -184,10 +191,17 @@ cast(i as text) text | cast(i as double) double | cast(g as int) int | cast(f as
 null | null | 0 | 0.1
 
 # A narrower type takes the lowest bits.
+@ skip an overflow is an error
 SELECT cast(b AS int), cast(b AS float), cast(i AS tinyint) FROM numbers WHERE k = 1
 --
 cast(b as int) int | cast(b as float) float | cast(i as tinyint) tinyint
 -1 | 9.223372036854776e+18 | -1
+
+# The columns of that answer which are the same here.
+SELECT cast(b AS float) FROM numbers WHERE k = 1
+--
+cast(b as float) float
+9.223372036854776e+18
 
 SELECT abs(i), round(g), exp(g), log(g), log10(g) FROM numbers WHERE k = 16
 --

@@ -257,10 +257,17 @@ SELECT sum(x), avg(x), sum(f), avg(f), sum(p), avg(p) FROM y
 system.sum(x) double | system.avg(x) double | system.sum(f) float | system.avg(f) float | system.sum(p) decimal | system.avg(p) decimal
 1.0000000000000002e+16 | 1428571428571428.8 | 1.0000000272564224e+16 | 1428571486683136.0 | 7.45 | 1.06
 
+@ skip an overflow is an error
 SELECT sum(i), avg(i), sum(b), avg(b), sum(s), avg(s), sum(t), avg(t), sum(v), avg(v) FROM y
 --
 system.sum(i) int | system.avg(i) int | system.sum(b) bigint | system.avg(b) bigint | system.sum(s) smallint | system.avg(s) smallint | system.sum(t) tinyint | system.avg(t) tinyint | system.sum(v) varint | system.avg(v) varint
 -2147483641 | 306783379 | -9223372036854775801 | 1317624576693539402 | -32761 | 4682 | -121 | 19 | 9223372036854775816 | 1317624576693539402
+
+# The columns of that answer which are the same here.
+SELECT avg(i), avg(b), avg(s), avg(t), sum(v), avg(v) FROM y
+--
+system.avg(i) int | system.avg(b) bigint | system.avg(s) smallint | system.avg(t) tinyint | system.sum(v) varint | system.avg(v) varint
+306783379 | 1317624576693539402 | 4682 | 19 | 9223372036854775816 | 1317624576693539402
 
 SELECT sum(x), avg(x), sum(f), avg(f), sum(p), avg(p) FROM y WHERE id IN (1,2,3)
 --

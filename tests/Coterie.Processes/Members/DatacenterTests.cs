@@ -49,7 +49,7 @@ public sealed class DatacenterTests : IDisposable
         // The nodes of dc1 cannot leave while the keyspace has replicas there.
         var needed = await AskAsync("leave", nodes[0]);
         Assert.Contains("Keyspace 'shop' keeps 3 replicas in the data centre 'dc1', which would have 2 nodes left", needed.Error, StringComparison.Ordinal);
-        await there.AskAsync("ALTER KEYSPACE shop WITH replication = {'class': 'NetworkTopologyStrategy', 'dc2': 3}");
+        await there.AskAsync("ALTER KEYSPACE shop WITH replication = {'class': 'NetworkTopologyStrategy', 'dc1': 0, 'dc2': 3}");
         await NodeMetrics.AtRestAsync(nodes[3]);
         Assert.All(await Task.WhenAll(nodes[..3].Select(static node => AskAsync("leave", node))), static left => Assert.True(left.ExitCode == 0, left.ToString()));
         Assert.All(await Task.WhenAll(one.ExitAsync(), two.ExitAsync(), three.ExitAsync()), static code => Assert.Equal(0, code));

@@ -92,17 +92,41 @@ public sealed class EmptyRegionTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_region_that_an_alter_leaves_out_loses_its_copies_unless_there_is_a_replication_factor()
+    public async Task A_region_loses_its_copies_only_if_an_alter_says_so()
     {
         await _west.RunAsync($"CREATE KEYSPACE k WITH replication = {{{Topology}, 'east': 1, 'west': 1}}");
 
         Assert.Empty(await AlterAsync("'east': 1, 'replication_factor': 1"));
         Assert.Equal(
-            [
-                "The replication factor of keyspace 'k' is lowered from 1 to 0 in west; the other copies will be deleted. "
-                    + "To keep those in west, repeat the statement with a factor for every data centre",
-            ],
-            await AlterAsync("'east': 1"));
+            ["The replication factor of keyspace 'k' is lowered from 1 to 0 in west; the other copies will be deleted"],
+            await AlterAsync("'east': 1, 'west': 0"));
+    }
+
+    [Theory]
+    [InlineData($"{Topology}, 'east': 1, 'west': 1", $"{Topology}, 'east': 2", $"{Topology}, 'east': 2, 'west': 1")]
+    [InlineData("'class': 'SimpleStrategy', 'replication_factor': 2", $"{Topology}, 'east': 1", $"{Topology}, 'east': 1, 'west': 2")]
+    [InlineData(
+        $"{Topology}, 'east': 1, 'west': 1", $"{Topology}, 'replication_factor': 2, 'west': 0", $"{Topology}, 'east': 2, 'west': 0")]
+    [InlineData($"{Topology}, 'east': 2", Topology, $"{Topology}, 'east': 2, 'west': 2")]
+    [InlineData($"{Topology}, 'east': 2, 'west': 1", "'class': 'SimpleStrategy'", "'class': 'SimpleStrategy', 'replication_factor': 3")]
+    public async Task An_alter_that_does_not_say_what_it_would_do_is_refused_with_one_that_does(string before, string asked, string shown)
+    {
+        await _west.RunAsync($"CREATE KEYSPACE k WITH replication = {{{before}}}");
+
+        var refusal = (await _west.QueryAsync($"ALTER KEYSPACE k WITH replication = {{{asked}}}")).Error().Message;
+
+        Assert.EndsWith($": ALTER KEYSPACE k WITH replication = {{{shown}}}", refusal, StringComparison.Ordinal);
+        await _west.RunAsync($"ALTER KEYSPACE k WITH replication = {{{shown}}}");
+    }
+
+    [Theory]
+    [InlineData("system_auth")]
+    [InlineData("system_traces")]
+    [InlineData("system_distributed")]
+    public async Task The_keyspaces_that_scripts_for_Cassandra_alter_need_no_replication(string keyspace)
+    {
+        (await _west.RunAsync($"ALTER KEYSPACE {keyspace} WITH replication = {{{Topology}, 'dc1': 3}}")).Reader(out var warnings, out _);
+        Assert.StartsWith("Nothing was changed, and nothing needs to be", Assert.Single(warnings), StringComparison.Ordinal);
     }
 
     [Fact]

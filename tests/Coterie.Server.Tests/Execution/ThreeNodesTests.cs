@@ -47,9 +47,8 @@ public sealed class ThreeNodesTests
     [Theory]
     [InlineData("'class': 'NetworkTopologyStrategy'", null)]
     [InlineData("'class': 'NetworkTopologyStrategy', 'datacenter1': 2", "lowered from 3 to 2 in datacenter1")]
-    [InlineData("'class': 'SimpleStrategy'", "lowered from 3 to 1")]
-    [InlineData("'class': 'NetworkTopologyStrategy', 'replication_factor': 2", "To change the factor of datacenter1, give it by name")]
-    public async Task A_factor_that_is_lowered_or_ignored_gets_a_warning(string replication, string? warning)
+    [InlineData("'class': 'SimpleStrategy', 'replication_factor': 1", "lowered from 3 to 1")]
+    public async Task A_factor_that_is_lowered_gets_a_warning(string replication, string? warning)
     {
         await using var cluster = await TestCluster.StartAsync(nodes: 3);
         await using var client = await cluster.ConnectAsync();

@@ -62,9 +62,9 @@ public sealed class LocalSerialTests
     public void A_partition_changes_its_level_after_its_keyspace_has_gained_or_lost_a_data_centre(ushort first, ushort second) =>
         Run(script =>
         {
-            foreach (var (row, datacenters) in new[] { (1, 1), (3, 2), (5, 1) })
+            foreach (var (row, far) in new[] { (1, 0), (3, 3), (5, 0) })
             {
-                script.Must($"ALTER KEYSPACE k WITH replication = {new Replication(3, datacenters, MindsRacks: true)}");
+                script.Must($"ALTER KEYSPACE k WITH replication = {{'class': 'NetworkTopologyStrategy', 'dc1': 3, 'dc2': {far}}}");
                 script.Cluster.AwaitServing(Script.Limit);
                 Assert.True(Replace(script, Near1, row, level: first));
                 Assert.False(Replace(script, Near2, row, level: second));

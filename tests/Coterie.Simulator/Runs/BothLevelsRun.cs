@@ -31,7 +31,7 @@ public sealed record BothLevelsRun : ClusterRun
         StartedWorkload[] workloads = [Start(Quorum, Serial, network: 1), Start(LocalQuorum, LocalSerial, network: 2)];
         for (var change = 0; change < Changes; change++)
         {
-            var alter = new CqlRequest($"ALTER KEYSPACE sim WITH replication = {ReplicationIn(change % 2 == 0 ? 2 : 1)}", Quorum);
+            var alter = new CqlRequest($"ALTER KEYSPACE sim WITH replication = {ReplicationWith(far: change % 2 == 0 ? 3 : 0)}", Quorum);
             if (cluster.Simulation.Insist(client, near, alter, HealLimit) is { Outcome: not CqlOutcome.Ok } refused)
             {
                 throw new SimulationViolationException(refused.Text);
@@ -64,6 +64,8 @@ public sealed record BothLevelsRun : ClusterRun
             },
         }.Start(cluster, near);
     }
+
+    private static string ReplicationWith(int far) => $"{{'class': 'NetworkTopologyStrategy', 'dc1': 3, 'dc2': {far}}}";
 
     private static Replication ReplicationIn(int datacenters) => new(3, datacenters, MindsRacks: true);
 }

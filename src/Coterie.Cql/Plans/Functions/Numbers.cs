@@ -6,7 +6,7 @@ using Coterie.Model.Types;
 
 namespace Coterie.Cql.Plans.Functions;
 
-/// <summary>Conversions and arithmetic on numeric values, with the Java semantics that Cassandra has.</summary>
+/// <summary>Conversions and arithmetic on numeric values, as in Cassandra, except that integers never wrap around.</summary>
 internal static class Numbers
 {
     /// <summary>The integer types, smallest first. An operation on two integers has the larger type.</summary>
@@ -102,16 +102,18 @@ internal static class Numbers
         : IsWhole(type) ? FromInteger(type, -ToInteger(type, value))
         : FromDouble(type, -ToDouble(type, value));
 
-    /// <summary>Converts between numeric types. As in Java, a value too large for the type loses its high bits.</summary>
+    /// <summary>Converts between numeric types. An integer type drops the fraction.</summary>
+    /// <exception cref="OverflowException">The integer type cannot hold the value.</exception>
     public static byte[] Convert(CqlType from, ReadOnlySpan<byte> value, CqlType to) =>
         to.Equals(NativeType.Decimal) ? ToDecimal(from, value).ToBytes()
         : IsFloating(to) ? FromDouble(to, ToDouble(from, value))
-        : FromInteger(to, IsFloating(from) && !to.Equals(NativeType.Varint) ? Saturated(ToDouble(from, value), to) : ToInteger(from, value));
+        : FromInteger(to, ToInteger(from, value));
 
     public static BigInteger ToInteger(CqlType type, ReadOnlySpan<byte> value) =>
         IsWhole(type) ? new BigInteger(value, isBigEndian: true)
         : type.Equals(NativeType.Decimal) ? BigDecimal.Read(value).ToInteger()
-        : ToDouble(type, value) is var number && double.IsFinite(number) ? new BigInteger(number) : 0;
+        : ToDouble(type, value) is var number && double.IsFinite(number) ? new BigInteger(number)
+        : throw new OverflowException($"{JavaText.Of(type, value)} is not a whole number");
 
     public static BigDecimal ToDecimal(CqlType type, ReadOnlySpan<byte> value)
     {
@@ -152,6 +154,7 @@ internal static class Numbers
         : new BigInteger(value, isBigEndian: true) is var number && number >= long.MinValue && number <= long.MaxValue ? (long)number
         : double.Parse(number.ToString(CultureInfo.InvariantCulture), CultureInfo.InvariantCulture);
 
+    /// <exception cref="OverflowException">The type cannot hold the value.</exception>
     public static byte[] FromInteger(CqlType type, BigInteger value)
     {
         if (type.Equals(NativeType.Varint))
@@ -159,9 +162,16 @@ internal static class Numbers
             return value.ToByteArray(isBigEndian: true);
         }
 
+        var size = type.Equals(NativeType.TinyInt) ? 1 : type.Equals(NativeType.SmallInt) ? 2 : type.Equals(NativeType.Int) ? 4 : 8;
+        if (value.GetByteCount() > size)
+        {
+            throw new OverflowException(
+                $"the result is out of the range of {type.CqlName}. Use a wider type, as in CAST(x AS {(size < 8 ? "bigint" : "varint")})");
+        }
+
         var bytes = new byte[sizeof(long)];
-        BinaryPrimitives.WriteUInt64BigEndian(bytes, (ulong)(value & ulong.MaxValue));
-        return bytes[^(type.Equals(NativeType.TinyInt) ? 1 : type.Equals(NativeType.SmallInt) ? 2 : type.Equals(NativeType.Int) ? 4 : 8)..];
+        BinaryPrimitives.WriteInt64BigEndian(bytes, (long)value);
+        return bytes[^size..];
     }
 
     public static byte[] FromDouble(CqlType type, double value)
@@ -187,9 +197,4 @@ internal static class Numbers
         '/' => left / right,
         _ => left % right,
     };
-
-    /// <summary>Clamps a floating-point value to the range of bigint or int. Narrower types then drop the high bits.</summary>
-    private static BigInteger Saturated(double value, CqlType to) => double.IsNaN(value) ? 0
-        : to.Equals(NativeType.BigInt) ? value >= long.MaxValue ? long.MaxValue : value <= long.MinValue ? long.MinValue : (long)value
-        : value >= int.MaxValue ? int.MaxValue : value <= int.MinValue ? int.MinValue : (int)value;
 }

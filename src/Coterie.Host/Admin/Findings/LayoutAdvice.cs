@@ -65,7 +65,7 @@ internal static class LayoutAdvice
             return null;
         }
 
-        // The statement names every data centre that has rows, because one that is left out would lose them. It adds others only if these
+        // The statement names every data centre that has rows, as ALTER KEYSPACE requires. It adds others only if these
         // have no second node, and asks for no more copies than there are nodes, which could make quorums impossible.
         var (example, itsLayout) = single.FirstOrDefault(one => IsChosen(placement, one.Keyspace), single[0]);
         var used = datacenters.FindAll(members => members.Any(member => itsLayout.ShareOf(member.Peer.Id) > 0));

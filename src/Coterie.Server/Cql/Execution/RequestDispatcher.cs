@@ -101,8 +101,9 @@ internal sealed class RequestDispatcher : IRequestDispatcher
     {
         await _services.Metadata.ConfirmAsync();
         var compiled = _services.Compiler.Refresh(statement.Compiled, statement.Text, statement.Keyspace);
-        if (compiled.Plan is NothingPlan)
+        if (compiled.Plan is NothingPlan { Warning: var warning })
         {
+            request.Warnings = warning is null ? [] : [warning];
             Answer.Void(request, null, null);
             return;
         }
