@@ -29,6 +29,13 @@ internal static class MigrateCommand
             DefaultValueFactory = _ => [],
             AllowMultipleArgumentsPerToken = true,
         };
+        var skipped = new Option<string[]>("--skip-table")
+        {
+            Description = "Leave this table behind; can be repeated. Any other table that cannot be copied makes the run fail",
+            HelpName = "KEYSPACE.TABLE",
+            DefaultValueFactory = _ => [],
+            AllowMultipleArgumentsPerToken = true,
+        };
         var replication = new Option<string[]>("--replication")
         {
             Description = "The replication factor of new keyspaces in a target data centre; required if the target has several data centres and they differ from the source's",
@@ -47,14 +54,17 @@ internal static class MigrateCommand
         var verify = new Option<bool>("--verify") { Description = "Copy nothing, only compare" };
         var command = new Command("migrate", "Copy the schema and rows of a running Cassandra cluster; repeat until the application has moved")
         {
-            from, user, password, to, keyspaces, replication, rate, parallel, state, verify,
+            from, user, password, to, keyspaces, skipped, replication, rate, parallel, state, verify,
         };
         var target = new ServerOptions("to-");
         target.AddTo(command);
         command.SetAction((result, cancellationToken) => RunAsync(
             () => new MigrateSettings(
                 result.GetValue(from)!, result.GetValue(user), result.GetValue(password), result.GetValue(to)!, result.GetValue(keyspaces)!,
-                Factors(result.GetValue(replication)!), result.GetValue(rate), result.GetValue(parallel), result.GetValue(state)!, result.GetValue(verify)),
+                Factors(result.GetValue(replication)!), result.GetValue(rate), result.GetValue(parallel), result.GetValue(state)!, result.GetValue(verify))
+            {
+                SkippedTables = result.GetValue(skipped)!,
+            },
             () => target.Read(result),
             cancellationToken));
         return command;

@@ -74,6 +74,15 @@ internal sealed class MigrateOutput(TextWriter writer, bool isTerminal, TimeProv
         ShowProblems(tally, tables);
     }
 
+    public void ShowLeftBehind(IReadOnlyList<string> tables)
+    {
+        if (tables.Count > 0)
+        {
+            writer.WriteLine("incomplete: some tables are not copied, for the reasons above. Once you have moved them in another way, or "
+                + $"if you do not need them, add --skip-table {ValueText.Escape(string.Join(' ', tables))}");
+        }
+    }
+
     private void ShowProblems(Tally tally, IReadOnlyList<TableCopy> tables)
     {
         foreach (var example in tally.Examples)

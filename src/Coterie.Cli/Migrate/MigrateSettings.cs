@@ -9,4 +9,8 @@ namespace Coterie.Cli.Migrate;
 /// <param name="VerifyOnly">True to compare without copying.</param>
 internal sealed record MigrateSettings(
     string From, string? User, string? PasswordFile, string To,
-    IReadOnlyList<string> Keyspaces, IReadOnlyDictionary<string, int> Replication, double? RowsPerSecond, int Parallel, string StateFile, bool VerifyOnly);
+    IReadOnlyList<string> Keyspaces, IReadOnlyDictionary<string, int> Replication, double? RowsPerSecond, int Parallel, string StateFile, bool VerifyOnly)
+{
+    /// <summary>The tables that may be left behind, as <c>keyspace.table</c>. Any other that is not copied makes the run fail.</summary>
+    public IReadOnlyList<string> SkippedTables { get; init; } = [];
+}

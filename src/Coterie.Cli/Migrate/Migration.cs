@@ -18,7 +18,7 @@ internal sealed class Migration(MigrateSettings settings, MigrationLinks links, 
     private readonly CqlReader _source = new(links.Source, links.Retries);
     private readonly CqlReader _target = new(links.Target, links.Retries);
 
-    /// <returns>Whether both clusters have the same rows in all copied tables.</returns>
+    /// <returns>Whether both clusters have the same rows in all tables but the skipped ones.</returns>
     /// <exception cref="FormatException">The options do not fit the two clusters.</exception>
     /// <exception cref="InvalidDataException">The state file cannot be used.</exception>
     /// <exception cref="IOException">A server does not answer.</exception>
@@ -34,6 +34,12 @@ internal sealed class Migration(MigrateSettings settings, MigrationLinks links, 
             throw new FormatException($"there is no keyspace {unknown} in the source");
         }
 
+        if (settings.SkippedTables.Except(schema.Tables.Select(static table => table.FullName)).FirstOrDefault() is { } missing)
+        {
+            throw new FormatException($"--skip-table: there is no table {missing} among those to copy");
+        }
+
+        schema = schema with { Tables = [.. schema.Tables.ExceptBy(settings.SkippedTables, static table => table.FullName)] };
         var masks = await ColumnMasks.CheckAsync(_source, links.Source.Credentials?.User, schema, cancellationToken);
         var copy = new SchemaCopy(_target, new ReplicationFit(target.Datacenters, settings.Replication));
         var found = settings.VerifyOnly ? await copy.MatchAsync(schema, mayAddColumns: false, cancellationToken) : await copy.ApplyAsync(schema, cancellationToken);
@@ -46,7 +52,10 @@ internal sealed class Migration(MigrateSettings settings, MigrationLinks links, 
 
         var copied = progress is null || await CopyAsync(tables, progress, cancellationToken);
         var differentOptions = copy.Skipped.Count(static item => item.Kind == OptionDifferences.Kind);
-        return await VerifyAsync(tables, differentOptions, cancellationToken) && copied;
+        var areAlike = await VerifyAsync(tables, differentOptions, cancellationToken);
+        var behind = schema.Tables.Select(static table => table.FullName).Except(found.Select(static one => one.Table.FullName)).ToList();
+        output.ShowLeftBehind(behind);
+        return areAlike && copied && behind.Count == 0;
     }
 
     public async ValueTask DisposeAsync()

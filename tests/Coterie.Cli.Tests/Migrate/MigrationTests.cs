@@ -227,6 +227,20 @@ public sealed class MigrationTests : IDisposable
     }
 
     [Fact]
+    public async Task A_table_that_is_left_behind_fails_the_run_unless_it_is_skipped()
+    {
+        await using var source = await PatientCluster.StartAsync(1);
+        await using var target = await PatientCluster.StartAsync(1);
+        await ExecuteAsync(source, Keyspace, "CREATE TABLE k.t (p int PRIMARY KEY)", "CREATE TABLE k.hits (p int PRIMARY KEY, n counter)");
+
+        Assert.False(await MigrateAsync(source, target));
+        Assert.EndsWith("add --skip-table k.hits\n", _output.ToString(), StringComparison.Ordinal);
+        Assert.False(await MigrateAsync(source, target, verifyOnly: true));
+        Assert.True(await MigrateAsync(Links(source, target), skipped: "k.hits"));
+        await Assert.ThrowsAsync<FormatException>(() => MigrateAsync(Links(source, target), skipped: "k.hit"));
+    }
+
+    [Fact]
     public async Task Options_that_differ_in_an_existing_target_are_named()
     {
         const string Table = "CREATE TABLE k.t (p int PRIMARY KEY)";
@@ -399,11 +413,14 @@ public sealed class MigrationTests : IDisposable
     private Task<bool> MigrateAsync(CoterieCluster source, CoterieCluster target, bool verifyOnly = false, IPEndPoint? through = null) =>
         MigrateAsync(Links(source, target, through), verifyOnly);
 
-    private async Task<bool> MigrateAsync(MigrationLinks links, bool verifyOnly = false)
+    private async Task<bool> MigrateAsync(MigrationLinks links, bool verifyOnly = false, params string[] skipped)
     {
         var settings = new MigrateSettings("", null, null, "", [], new Dictionary<string, int>(), null, 2, Path.Combine(_directory.FullName, "state"), verifyOnly);
         await using var migration = new Migration(
-            settings, links, new MigrateOutput(_output, isTerminal: false, TimeProvider.System), TimeProvider.System);
+            settings with { SkippedTables = skipped },
+            links,
+            new MigrateOutput(_output, isTerminal: false, TimeProvider.System),
+            TimeProvider.System);
         return await migration.RunAsync(CancellationToken.None);
     }
 

@@ -187,7 +187,8 @@ public sealed class TableOperationTests : IAsyncLifetime
             new MigrateOutput(output, isTerminal: false, time),
             time);
 
-        Assert.True(await migration.RunAsync(TestContext.Current.CancellationToken), output.ToString());
+        Assert.False(await migration.RunAsync(TestContext.Current.CancellationToken));
+        Assert.Contains(": alike\nincomplete: ", output.ToString(), StringComparison.Ordinal);
 
         var copied = OfCql.Where(static sample => sample.Name != "counted").ToList();
         var named = output.ToString().Split('\n').Select(static line => line.Split(": ")).Where(static parts => parts[0] == "not copied");
