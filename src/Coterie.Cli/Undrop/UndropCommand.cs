@@ -67,6 +67,11 @@ internal static class UndropCommand
         {
             var answer = await client.PostAsync(contact, "/undrop", request, DropJson.Default.UndropRequest, DropJson.Default.UndropAnswer, cancellationToken);
             Console.WriteLine(answer.As is { } name ? $"{answer.Name} is back as {name}. Its permissions must be granted again" : $"{answer.Name} is gone for good");
+            if (answer.Note is { } note)
+            {
+                Console.WriteLine(note);
+            }
+
             return ExitCodes.Success;
         }
         catch (AdminRefusedException refusal) when (!refusal.IsOfAccess)

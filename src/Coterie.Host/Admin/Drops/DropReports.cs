@@ -30,7 +30,12 @@ public sealed record UndropRequest(string Name, string? As = null, bool Forget =
 
 /// <param name="Name">The name under which the dropped data was listed.</param>
 /// <param name="As">The name under which the data was restored, or null if it was permanently deleted.</param>
-public sealed record UndropAnswer(string Name, string? As);
+public sealed record UndropAnswer(string Name, string? As)
+{
+    /// <summary>What else has changed, for the user.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Note { get; init; }
+}
 
 /// <summary>The JSON context for dropped data. Parsing is strict, so that no option is silently ignored.</summary>
 [JsonSourceGenerationOptions(

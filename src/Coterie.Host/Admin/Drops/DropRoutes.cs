@@ -4,6 +4,7 @@ using Coterie.Host.Configuration;
 using Coterie.Model.Keys;
 using Coterie.Model.Metadata;
 using Coterie.Model.Metadata.Drops;
+using Coterie.Model.Schema;
 using Coterie.Node;
 using Coterie.Storage;
 
@@ -47,13 +48,41 @@ internal sealed class DropRoutes(CoterieNode node, IStorageEngine engine, TimeSp
             return await ChangeAsync(changer, thing, new ForgetDropped([thing.Name]), null);
         }
 
+        var fitted = WithoutRetired(metadata, thing.Name.Keyspace);
+        if (fitted is { ReplicationFactors.IsEmpty: true })
+        {
+            return AdminAnswer.Text(409, $"{thing.Name} cannot come back: all its copies were in data centres that have left the cluster");
+        }
+
         // A half restored table gets a new id, because its own would let it pass for complete under another name.
         var table = thing.Tables[0];
         var id = new TableIds(metadata).CanKeep(table) && !RestoreMark.IsFilling(table.WithName(DroppedNames.Original(table.Name)))
             ? table.Id
             : Guid.NewGuid();
         var (change, name) = Undropping(metadata, thing.Name, request.As, id);
-        return change is null ? AdminAnswer.Text(400, "a keyspace needs a keyspace name, not a table name") : await ChangeAsync(changer, thing, change, name);
+        return change is null
+            ? AdminAnswer.Text(400, "a keyspace needs a keyspace name, not a table name")
+            : await ChangeAsync(changer, thing, change, name, fitted);
+    }
+
+    /// <summary>
+    /// Returns a dropped keyspace's replication without the data centres that have left since; null if none has. With them, a quorum would
+    /// need copies that do not exist.
+    /// </summary>
+    private static NetworkTopologyStrategy? WithoutRetired(ClusterMetadata metadata, string keyspace) =>
+        metadata.DroppedKeyspaces.GetValueOrDefault(keyspace)?.RequestedReplication
+            is NetworkTopologyStrategy { ReplicationFactors: var factors }
+        && factors.Keys.Except(metadata.Nodes.Values.Select(static node => node.Datacenter)).ToList() is [_, ..] retired
+            ? new NetworkTopologyStrategy(factors.RemoveRange(retired))
+            : null;
+
+    /// <returns>A note for the user.</returns>
+    private static async Task<string> AlterAsync(IMetadataChanger changer, string keyspace, NetworkTopologyStrategy fitted)
+    {
+        var outcome = (await changer.ChangeAsync(new AlterKeyspace(keyspace, false, fitted, null, null), CancellationToken.None)).Outcome;
+        return "It had copies in a data centre that has left. " + (outcome.Refusal == ChangeRefusal.None
+            ? "An ALTER KEYSPACE has been started to leave that out, and QUORUM works once `coterie status` shows no move"
+            : $"Leave that out with ALTER KEYSPACE, which has just failed: {outcome.Message}");
     }
 
     /// <param name="to">The new name (for a table, optionally with its keyspace), or null for the original name.</param>
@@ -79,14 +108,23 @@ internal sealed class DropRoutes(CoterieNode node, IStorageEngine engine, TimeSp
             + $"{(like.Count > NamedMax ? $", or one of {like.Count - NamedMax} more that coterie undrop lists" : "")}";
     }
 
-    private static async Task<AdminAnswer> ChangeAsync(IMetadataChanger changer, DroppedThing thing, DropChange change, string? name)
+    /// <param name="fitted">The replication that a keyspace needs once it is back; null to keep its own.</param>
+    private static async Task<AdminAnswer> ChangeAsync(
+        IMetadataChanger changer, DroppedThing thing, DropChange change, string? name, NetworkTopologyStrategy? fitted = null)
     {
         try
         {
             var outcome = (await changer.ChangeAsync(change, CancellationToken.None)).Outcome;
+            var answer = new UndropAnswer(thing.Name.ToString(), name);
+            if (outcome.Refusal == ChangeRefusal.None && fitted is not null)
+            {
+                answer = answer with { Note = await AlterAsync(changer, name!.Split('.')[0], fitted) };
+            }
+
             return outcome.Refusal switch
             {
-                ChangeRefusal.None => new AdminAnswer(200, AdminAnswer.Json, JsonSerializer.Serialize(new UndropAnswer(thing.Name.ToString(), name), DropJson.Default.UndropAnswer)),
+                ChangeRefusal.None =>
+                    new AdminAnswer(200, AdminAnswer.Json, JsonSerializer.Serialize(answer, DropJson.Default.UndropAnswer)),
                 ChangeRefusal.TableExists => AdminAnswer.Text(409, $"{outcome.Message}: give another name with --as"),
                 ChangeRefusal.KeyspaceExists => AdminAnswer.Text(409, $"{outcome.Message}: give another name with --as "
                     + (thing.Name.Table is null ? "KEYSPACE" : "KEYSPACE.TABLE, since the table's own keyspace was dropped with it")),
