@@ -20,9 +20,16 @@ public sealed class DataDirectoryTests : IDisposable
         Assert.Equal(Path.Combine(_path, "store"), again.StorePath);
     }
 
-    [Fact]
-    public void No_other_account_reads_it()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void No_other_account_reads_it(bool isMadeBefore)
     {
+        if (isMadeBefore && !OperatingSystem.IsWindows())
+        {
+            Directory.CreateDirectory(_path).UnixFileMode |= UnixFileMode.OtherRead | UnixFileMode.OtherExecute;
+        }
+
         Open(Options()).Dispose();
         if (!OperatingSystem.IsWindows())
         {

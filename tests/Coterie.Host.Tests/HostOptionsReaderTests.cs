@@ -105,6 +105,19 @@ public sealed class HostOptionsReaderTests : IDisposable
         Assert.Contains(problem, Assert.Single(problems), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("COTERIE_DATACENTER", "COTERIE__Datacenter")]
+    [InlineData("COTERIE_CLUSTER_NAME", "COTERIE__ClusterName")]
+    [InlineData("coterie_Timeouts__Write", "COTERIE__Timeouts__Write")]
+    [InlineData("COTERIE.AUTHENTICATION.ENABLED", "COTERIE__Authentication__Enabled")]
+    public void A_variable_that_was_meant_as_a_setting_is_refused(string name, string meant)
+    {
+        var environment = new Hashtable { [name] = "x", ["COTERIE_PORT"] = "tcp://10.0.0.1:9042", ["COTERIE_RACK"] = "r7" };
+
+        Assert.Null(Read(Valid, ["--Rack=r7"], out var problems, environment));
+        Assert.Equal([$"environment variable {name}: it is not read; did you mean {meant}, with two underscores?"], problems);
+    }
+
     [Fact]
     public void The_command_line_beats_the_environment_which_beats_the_file()
     {

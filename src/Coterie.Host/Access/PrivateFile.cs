@@ -46,6 +46,35 @@ public static class PrivateFile
         return new FileInfo(path).Create(FileMode.CreateNew, FileSystemRights.Modify, FileShare.Read, 4096, FileOptions.None, access);
     }
 
+    /// <summary>
+    /// Closes a directory to other accounts. If it belongs to another, as a mounted volume may, the directories in it are closed instead.
+    /// </summary>
+    internal static void Close(string directory)
+    {
+        if (!TryClose(directory))
+        {
+            Array.ForEach(Directory.GetDirectories(directory), static inner => TryClose(inner));
+        }
+
+        static bool TryClose(string path)
+        {
+            const UnixFileMode Others = UnixFileMode.OtherRead | UnixFileMode.OtherWrite | UnixFileMode.OtherExecute;
+            try
+            {
+                if (!OperatingSystem.IsWindows() && File.GetUnixFileMode(path) is var mode && (mode & Others) != 0)
+                {
+                    File.SetUnixFileMode(path, mode & ~Others);
+                }
+
+                return true;
+            }
+            catch (UnauthorizedAccessException)
+            {
+                return false;
+            }
+        }
+    }
+
     /// <summary>Creates a directory that other accounts cannot read, because it will contain password hashes.</summary>
     /// <param name="further">Permissions besides the owner's, and the group's to read.</param>
     internal static void CreateDirectory(string path, UnixFileMode further = UnixFileMode.None)

@@ -160,6 +160,7 @@ public static class HostOptionsReader
         var logLevel = settings.Choice("Logging:Level", LogLevel.Information);
         var logsJson = settings.Boolean("Logging:Json", false);
         settings.ReportUnknown();
+        problems.AddRange(sources.MisspeltVariables(settings.Known));
         addresses.CheckSecurity(insecure, needsLogin, hasMetricsToken: metricsToken.Length > 0, tls);
         addresses.CheckApart();
         if (replaces.Length > 0 && !joins && lists.Further.IsEmpty)

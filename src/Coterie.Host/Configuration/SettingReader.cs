@@ -23,6 +23,9 @@ internal sealed class SettingReader(IReadOnlyDictionary<string, Setting> setting
     /// <summary>Those problems that may end once a name resolves.</summary>
     public List<string> Unresolved { get; } = [];
 
+    /// <summary>The keys that have been asked for.</summary>
+    public IEnumerable<string> Known => _known;
+
     public string? RequiredText(string key)
     {
         var text = Text(key, "");

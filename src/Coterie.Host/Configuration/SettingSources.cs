@@ -11,13 +11,17 @@ internal readonly record struct Setting(string Value, string Source);
 /// </summary>
 internal sealed class SettingSources
 {
-    private const string EnvironmentPrefix = "COTERIE__";
+    private const string Product = "COTERIE";
+    private const string EnvironmentPrefix = Product + "__";
 
     /// <summary>Standard OpenTelemetry variables and their equivalent configuration keys.</summary>
     private static readonly (string Variable, string Key)[] TelemetryVariables =
         [("OTEL_EXPORTER_OTLP_ENDPOINT", "Telemetry:Endpoint"), ("OTEL_EXPORTER_OTLP_PROTOCOL", "Telemetry:Protocol")];
 
     private readonly List<string> _problems;
+
+    /// <summary>The variables that begin with the product's name, but not with the prefix of settings.</summary>
+    private readonly SortedDictionary<string, string> _otherVariables = new(StringComparer.Ordinal);
 
     public SettingSources(List<string> problems) => _problems = problems;
 
@@ -66,13 +70,30 @@ internal sealed class SettingSources
     {
         foreach (DictionaryEntry entry in variables)
         {
-            if (entry.Key is string name && entry.Value is string value && name.StartsWith(EnvironmentPrefix, StringComparison.OrdinalIgnoreCase))
+            if (entry is not { Key: string name, Value: string value })
+            {
+                continue;
+            }
+
+            if (name.StartsWith(EnvironmentPrefix, StringComparison.OrdinalIgnoreCase))
             {
                 var key = name[EnvironmentPrefix.Length..].Replace("__", ":", StringComparison.Ordinal);
                 All[key] = new Setting(value, $"environment variable {name}");
             }
+            else if (name.StartsWith(Product, StringComparison.OrdinalIgnoreCase))
+            {
+                _otherVariables[name] = value;
+            }
         }
     }
+
+    /// <summary>Describes variables that were meant as settings. Others are allowed, since Kubernetes sets some for services.</summary>
+    public IEnumerable<string> MisspeltVariables(IEnumerable<string> keys) =>
+        from variable in _otherVariables
+        join key in keys on LettersOf(variable.Key[Product.Length..]) equals LettersOf(key)
+        where All.GetValueOrDefault(key).Value != variable.Value
+        select $"environment variable {variable.Key}: it is not read; "
+            + $"did you mean {EnvironmentPrefix}{key.Replace(":", "__", StringComparison.Ordinal)}, with two underscores?";
 
     public void AddCommandLine(IEnumerable<string> arguments)
     {
@@ -88,4 +109,6 @@ internal sealed class SettingSources
             All[argument[2..equals]] = new Setting(argument[(equals + 1)..], "command line");
         }
     }
+
+    private static string LettersOf(string name) => string.Concat(name.Where(char.IsAsciiLetterOrDigit)).ToUpperInvariant();
 }

@@ -99,6 +99,7 @@ internal sealed class DataDirectory : IDisposable
             held = Lock(path);
             if ((OwnerProblem(path, options.ClusterName) ?? DepartureProblem(path, options.RejoinToken)) is not { } problem)
             {
+                PrivateFile.Close(path);
                 var owner = new Owner(options.ClusterName, options.PeerAddress.ToString());
                 WriteIfChanged(Path.Combine(path, OwnerName), JsonSerializer.SerializeToUtf8Bytes(owner, DataDirectoryJson.Default.Owner));
                 return new DataDirectory(path, held);
@@ -194,7 +195,7 @@ internal sealed class DataDirectory : IDisposable
     public string SetLeftStoreAside(DateTimeOffset now)
     {
         // A crash may have interrupted an earlier attempt.
-        Directory.CreateDirectory(StorePath);
+        PrivateFile.CreateDirectory(StorePath);
         var aside = SetStoreAside(LeftInfix, now);
         File.Delete(Path.Combine(_path, LeftName));
 
@@ -261,7 +262,7 @@ internal sealed class DataDirectory : IDisposable
     {
         var aside = StorePath + infix + now.UtcDateTime.ToString(AsideTime, CultureInfo.InvariantCulture);
         Directory.Move(StorePath, aside);
-        Directory.CreateDirectory(StorePath);
+        PrivateFile.CreateDirectory(StorePath);
         DurableFile.Sync(_path);
         return aside;
     }

@@ -105,6 +105,9 @@ internal sealed partial class RunningNode : IAsyncDisposable
             },
             RowMerge.Merge,
             logging.CreateLogger<RocksEngine>());
+
+        // Once more, because a new store is open to all if the data directory could not be closed.
+        PrivateFile.Close(options.DataDirectory);
         _engine = files as IStorageEngine ?? new MemoryEngine(rig!.Disk!, time, static () => TimeSpan.Zero, RowMerge.Merge);
         _network = new SocketNetwork(logging, time, descriptors.CqlConnections + descriptors.IncomingPeers, loops: options.Cores);
         _audit = options.AuditFile is { } auditFile ? new AuditFile(auditFile, time, logging.CreateLogger<AuditFile>()) : null;

@@ -1,3 +1,4 @@
+using Coterie.Model.Keys;
 using Microsoft.Extensions.Logging;
 
 namespace Coterie.Replica.Outliers;
@@ -50,7 +51,7 @@ public sealed partial class PartitionOutliers
             ReadsOfDeleted.Increment();
             if (Note(_deleted, table, partitionKey, deletedRows) is { } seen)
             {
-                LogDeleted(seen.Keyspace, seen.Table, Where(seen), deletedRows);
+                LogDeleted(seen.Keyspace, seen.Table, Where(partitionKey), deletedRows);
             }
         }
     }
@@ -60,7 +61,7 @@ public sealed partial class PartitionOutliers
         HotSeen.Increment();
         if (Note(_hot, table, partitionKey, perSecond, share) is { } seen)
         {
-            LogHot(seen.Keyspace, seen.Table, Where(seen), perSecond, (int)Math.Round(100 * share));
+            LogHot(seen.Keyspace, seen.Table, Where(partitionKey), perSecond, (int)Math.Round(100 * share));
         }
     }
 
@@ -68,7 +69,7 @@ public sealed partial class PartitionOutliers
     {
         if (Note(_huge, table, partitionKey, bytes) is { } seen)
         {
-            LogHuge(seen.Keyspace, seen.Table, Where(seen), bytes >> 20);
+            LogHuge(seen.Keyspace, seen.Table, Where(partitionKey), bytes >> 20);
         }
     }
 
@@ -76,7 +77,9 @@ public sealed partial class PartitionOutliers
     /// <param name="began">When the scan began. Partitions not seen since then are removed from the list.</param>
     internal void SizesRead(DateTimeOffset began) => _huge.ForgetBefore(began);
 
-    private static string Where(Outlier outlier) => outlier.Key.Length == 0 ? "many partitions" : outlier.Key;
+    /// <summary>The log has only the token, since a key may be a secret, such as a session's id.</summary>
+    private static string Where(ReadOnlySpan<byte> partitionKey) =>
+        partitionKey.IsEmpty ? "many partitions" : $"token {Partitioner.TokenOf(partitionKey).Value}";
 
     /// <returns>The outlier if it should be logged; otherwise null.</returns>
     private Outlier? Note(OutlierList list, StorageId table, ReadOnlySpan<byte> partitionKey, long value, double share = 0)

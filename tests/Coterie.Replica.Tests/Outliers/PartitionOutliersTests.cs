@@ -34,7 +34,7 @@ public sealed class PartitionOutliersTests : IAsyncDisposable
         Assert.InRange(hot.Value, 400, 600);
         Assert.InRange(hot.Share, 0.2, 0.3);
         Assert.Equal(2, outliers.HotSeen.Value);
-        Assert.Matches(@"^A partition of ks.t is hot \(k = 5\): \d+ requests a second, 2\d % of this node's$", Assert.Single(Lines));
+        Assert.Matches(@"^A partition of ks.t is hot \(token -7509452495886106294\): \d+ requests a second, 2\d % of this node's$", Assert.Single(Lines));
         _replica.Time.Advance(TimeSpan.FromHours(2));
         Assert.Empty(outliers.HotPartitions);
     }
@@ -64,7 +64,7 @@ public sealed class PartitionOutliersTests : IAsyncDisposable
 
         outliers.Read(TreeFixture.Table, [], 1_000);
         Assert.Equal((2 * OutlierList.Max) + 1, outliers.ReadsOfDeleted.Value);
-        Assert.Equal(["A read of ks.t (k = 0) skipped 10 deleted rows"], Lines);
+        Assert.Equal(["A read of ks.t (token -3485513579396041028) skipped 10 deleted rows"], Lines);
         Assert.Equal(OutlierList.Max, outliers.DeletedRows.Count);
         Assert.Equal(("", 1_000), (outliers.DeletedRows[0].Key, outliers.DeletedRows[0].Value));
         _replica.Time.Advance(TimeSpan.FromMinutes(1));
@@ -90,7 +90,7 @@ public sealed class PartitionOutliersTests : IAsyncDisposable
         await sizes.ReadAsync();
         Assert.Equal(["k = 4999", "k = 7"], outliers.HugePartitions.Select(static one => one.Key).Order());
         Assert.All(outliers.HugePartitions, static one => Assert.InRange(one.Value, Bytes, 2 * Bytes));
-        Assert.Matches(@"^A partition of ks.t is huge \(k = \d+\): \d MiB on the disk$", Assert.Single(Lines));
+        Assert.Matches(@"^A partition of ks.t is huge \(token -?\d+\): \d MiB on the disk$", Assert.Single(Lines));
 
         _replica.Truncate();
         _replica.Time.Advance(options.SizesInterval);

@@ -23,6 +23,7 @@ public sealed class OutliersTests
         Assert.Equal(0, cluster.Nodes[0].Outliers!.ReadsOfDeleted.Value);
         Assert.Empty((await client.QueryAsync("SELECT * FROM k.queue WHERE name = 'mail' AND day = 5")).Rows().Rows);
         Assert.Equal(1, cluster.Nodes[0].Outliers!.ReadsOfDeleted.Value);
-        Assert.Contains("A read of k.queue (name = 'mail', day = 5) skipped 30 deleted rows", cluster.Warnings.All);
+        var line = Assert.Single(cluster.Warnings.All, static line => line.StartsWith("A read of", StringComparison.Ordinal));
+        Assert.Matches(@"^A read of k.queue \(token -?\d+\) skipped 30 deleted rows$", line);
     }
 }

@@ -17,7 +17,7 @@ public sealed class SlowRequestsTests
 
         Assert.Equal(2, cluster.Nodes[0].Counters.Server.Slow.Value);
         var line = cluster.Warnings.All.First(static line => line.Contains(" took ", StringComparison.Ordinal));
-        Assert.Contains("INSERT INTO k.t (id, v) VALUES (?, ?) (id = 42)", line, StringComparison.Ordinal);
+        Assert.Contains("INSERT INTO k.t (id, v) VALUES (?, ?) (token -7160136740246525330)", line, StringComparison.Ordinal);
         Assert.DoesNotContain("not told", line, StringComparison.Ordinal);
     }
 

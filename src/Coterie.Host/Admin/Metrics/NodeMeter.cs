@@ -264,13 +264,20 @@ internal sealed class NodeMeter : IDisposable
     private static IEnumerable<Measurement<long>> ByResult(Func<RequestResult, long> count) =>
         Enum.GetValues<RequestResult>().Select(result => new Measurement<long>(count(result), new KeyValuePair<string, object?>("result", result.ToString())));
 
-    private IEnumerable<Measurement<long>> Horizons() => (_node.Deletes?.Index.Lagging() ?? []).Select(lag => new Measurement<long>(
-        lag.Horizon.Milliseconds,
-        new KeyValuePair<string, object?>("table", lag.Table.ToString()),
-        new KeyValuePair<string, object?>("pair", $"{lag.Left} {lag.Right}")));
+    private IEnumerable<Measurement<long>> Horizons() =>
+        from lag in _node.Deletes?.Index.Lagging() ?? []
+        join table in TablesInUse() on lag.Table equals table.StorageId
+        select new Measurement<long>(
+            lag.Horizon.Milliseconds, [.. TableMeter.Names(table.Keyspace, table.Name), new("pair", $"{lag.Left} {lag.Right}")]);
 
-    private IEnumerable<Measurement<long>> TombstonesWaiting() => (_node.Deletes?.Index.Lagging() ?? []).Select(lag => new Measurement<long>(
-        _node.Leaves.Survey.Describe(lag.Table.Value).Tombstones, new KeyValuePair<string, object?>("table", lag.Table.ToString())));
+    private IEnumerable<Measurement<long>> TombstonesWaiting() =>
+        from lag in _node.Deletes?.Index.Lagging() ?? []
+        join table in TablesInUse() on lag.Table equals table.StorageId
+        select new Measurement<long>(
+            _node.Leaves.Survey.Describe(lag.Table.Value).Tombstones, TableMeter.Names(table.Keyspace, table.Name));
+
+    private IEnumerable<Model.Schema.TableSchema> TablesInUse() =>
+        _node.Metadata.Keyspaces.Values.SelectMany(static keyspace => keyspace.TablesInUse);
 
     private IEnumerable<Measurement<long>> NodesUp()
     {

@@ -45,5 +45,5 @@ internal static class TableMeter
             select (counts.Of(kind.Kind), (Tag[])[.. Names(counts.Keyspace, counts.Table), new("kind", kind.Name)]);
     }
 
-    private static Tag[] Names(string keyspace, string table) => [new("keyspace", keyspace), new("table", table)];
+    public static Tag[] Names(string keyspace, string table) => [new("keyspace", keyspace), new("table", table)];
 }

@@ -1,7 +1,9 @@
+using System.Buffers;
 using System.Globalization;
 using Coterie.Cql.Plans;
 using Coterie.Cql.Syntax;
 using Coterie.Model.Consistency;
+using Coterie.Model.Keys;
 using Coterie.Model.Types;
 using Coterie.Server.Access;
 using Coterie.Server.Cql.Messages;
@@ -36,21 +38,29 @@ internal static class TraceParameters
         ["serial_consistency_level"] = ConsistencyLevelNames.Format(asked.SerialConsistency ?? ConsistencyLevel.Serial),
     };
 
-    /// <summary>Describes a statement for the log: its text without constants and, of the bound values, only the partition key.</summary>
+    /// <summary>Describes a statement for the log: its text without constants, and the token of a bound partition key.</summary>
     public static string Describe(in StatementContext statement)
     {
-        var (plan, values) = (statement.Compiled.Plan, statement.Values);
-        var key = new List<string>();
-        foreach (var marker in plan.PartitionKeyMarkers)
+        var (markers, values) = (statement.Compiled.Plan.PartitionKeyMarkers, statement.Values);
+        var (text, key) = (Cut(MaskedText.Of(statement.Text, Limits.TraceTextMax)), new ArrayBufferWriter<byte>());
+        foreach (var marker in markers)
         {
-            if (marker < values.Count)
+            if (marker >= values.Count || values.State(marker) != ValueState.Set || values.Bytes(marker).Length > ushort.MaxValue)
             {
-                key.Add($"{plan.Markers[marker].Name} = {TextOf(plan.Markers[marker].Type, values, marker)}");
+                return text;
+            }
+
+            if (markers.Length == 1)
+            {
+                key.Write(values.Bytes(marker).Span);
+            }
+            else
+            {
+                CompositeKey.WritePart(key, values.Bytes(marker).Span);
             }
         }
 
-        var text = Cut(MaskedText.Of(statement.Text, Limits.TraceTextMax));
-        return key.Count == 0 ? text : $"{text} ({Cut(string.Join(", ", key))})";
+        return key.WrittenCount == 0 ? text : $"{text} (token {Partitioner.TokenOf(key.WrittenSpan).Value})";
     }
 
     public static string Cut(string text) => text.Length <= Limits.TraceTextMax ? text : $"{text.AsSpan(0, Limits.TraceTextMax)}...";
