@@ -14,7 +14,6 @@ public delegate void EventUpgrade(string? storedName, JsonObject json);
 internal sealed class EventCodec<T>(JsonTypeInfo<T> json, IReadOnlyDictionary<string, string>? formerNames, EventUpgrade? upgrade)
 {
     private readonly string _nameProperty = json.PolymorphismOptions?.TypeDiscriminatorPropertyName ?? "$type";
-    private readonly JsonEdit _edit = new(json.Options.PropertyNameCaseInsensitive);
 
     /// <summary>The contract for JSON that has a type's name after other members. Changes made to the given one are not in it.</summary>
     private JsonTypeInfo<T> AnyOrder =>
@@ -71,6 +70,7 @@ internal sealed class EventCodec<T>(JsonTypeInfo<T> json, IReadOnlyDictionary<st
         // The function may change the event in place, so it is written first.
         var read = Map(row);
         var (before, metadataBefore) = (NodeOf(read.Data), read.Metadata.ToNode());
+        var edit = new JsonEdit(JsonLosses.ContractsOf(read.Data, json));
         if (mask(read) is not { } masked)
         {
             return row;
@@ -78,13 +78,22 @@ internal sealed class EventCodec<T>(JsonTypeInfo<T> json, IReadOnlyDictionary<st
 
         // An upgrade may have left the original of a masked value under its former name.
         var (original, stored) = (Parse(row.Data!), Upgraded(row.Data!));
-        if (_edit.FindUnread(stored, before, countsUnknown: !JsonNode.DeepEquals(original, stored)) is { } path)
+        if (edit.FindUnread(stored, before, countsUnknown: !JsonNode.DeepEquals(original, stored)) is { } path)
         {
             throw Refusal($"its type does not read {path}. Let the type read it, or remove it in the store's Upgrade");
         }
 
         var after = NodeOf(masked.Data);
-        var edited = NameOf(before) == NameOf(after) ? _edit.Apply(stored, before, after) : after;
+        JsonNode? edited;
+        try
+        {
+            edited = edit.Apply(stored, before, after);
+        }
+        catch (JsonException e)
+        {
+            throw Refusal(e.Message);
+        }
+
         var text = edited?.ToJsonString() ?? "null";
         if (JsonLosses.InTypes(masked.Data, json) is not null || !JsonEdit.IsShownBy(NodeOf(Deserialize(text)!), before, after))
         {

@@ -69,7 +69,7 @@ public sealed record EventMetadata
             return stored;
         }
 
-        var edited = new JsonEdit(ignoresCase: false).Apply(JsonNode.Parse(stored ?? "{}", null, AnyDepth), before, after);
+        var edited = new JsonEdit([]).Apply(JsonNode.Parse(stored ?? "{}", null, AnyDepth), before, after);
         return this == Empty ? null : Limited(edited!.ToJsonString());
     }
 

@@ -29,6 +29,10 @@ internal static class JsonLosses
         select $"{part.Value.GetType().Name}.{Fields.NameOf(field)} is not stored. Make it a public property, or give it JsonInclude or "
             + "JsonIgnore. A tuple needs the option IncludeFields").FirstOrDefault();
 
+    /// <summary>Returns the contracts by which a value and its parts are written, including those of their declared base types.</summary>
+    public static HashSet<JsonTypeInfo> ContractsOf(object? value, JsonTypeInfo declared) =>
+        [.. PartsOf(value, value, declared).SelectMany(static part => new[] { part.Declared, part.Info })];
+
     /// <remarks>Two objects in a private field, such as locks, count as equal. A constructor has made them, or one would be null.</remarks>
     private static bool Differ(object? one, object? other, FieldInfo field) => !Equals(one, other) && (one, other) switch
     {
@@ -57,7 +61,8 @@ internal static class JsonLosses
         type is not null && options.TryGetTypeInfo(Nullable.GetUnderlyingType(type) ?? type, out var info) ? info : null;
 
     /// <summary>Returns each object and collection of a value, with its counterpart after reading, and its contract.</summary>
-    private static IEnumerable<(object Value, object? Read, JsonTypeInfo Info)> PartsOf(object? value, object? read, JsonTypeInfo declared)
+    private static IEnumerable<(object Value, object? Read, JsonTypeInfo Declared, JsonTypeInfo Info)> PartsOf(
+        object? value, object? read, JsonTypeInfo declared)
     {
         var seen = new HashSet<object>(ReferenceEqualityComparer.Instance);
         var left = new Stack<(object? Value, object? Read, JsonTypeInfo? Declared)>([(value, read, declared)]);
@@ -74,7 +79,7 @@ internal static class JsonLosses
                 info = InfoOf(type, info.Options) ?? info;
             }
 
-            yield return (part, other, info);
+            yield return (part, other, next.Declared, info);
             foreach (var inner in info.Kind == JsonTypeInfoKind.Object ? PropertiesOf(part, other, info) : ElementsOf(part, other, info))
             {
                 left.Push(inner);

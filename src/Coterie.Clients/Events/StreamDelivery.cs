@@ -76,7 +76,8 @@ internal sealed class StreamDelivery<T>(EventSubscription<T> subscription, Event
         var after = Math.Max(handled, _announced.GetValueOrDefault(stream));
         await foreach (var row in subscription.Events.RowsAfterAsync(stream, after, stop))
         {
-            if (row.ToMarker() is { } marker && marker.MaskedVersions.Where(masked => masked <= handled).ToList() is [_, ..] versions
+            // The handler may have copied from the event at which it then failed.
+            if (row.ToMarker() is { } marker && marker.MaskedVersions.Where(masked => masked <= handled + 1).ToList() is [_, ..] versions
                 && await TryAsync(() => handlers.HandleAsync(marker with { Version = handled, MaskedVersions = versions }, stop), 1, stop)
                     is not null)
             {

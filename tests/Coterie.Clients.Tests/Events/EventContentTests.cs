@@ -78,8 +78,10 @@ public sealed class EventContentTests(Database database) : EventFixture(database
     }
 
     [Theory]
-    [InlineData("""{"Name":"ann","Id":"ID","New":0,"Seats":5}""", """{"Name":"***","Id":"ID","New":0,"Seats":5}""")]
-    [InlineData("""{"name":"ann","id":"ID","price":1.50}""", """{"name":"***","id":"ID","price":1.50}""")]
+    [InlineData("""{"Name":"ann","New":0,"Seats":5}""", """{"Name":"***","New":0,"Seats":5}""")]
+    [InlineData("""{"name":"ann","price":1.50}""", """{"name":"***","price":1.50}""")]
+    [InlineData("""{"Name":"ann","Tags":["a","a",""]}""", """{"Name":"***","Tags":["a","a",""]}""")]
+    [InlineData("""{"Name":"***","Order":{"Card":4,"$type":"rush"}}""", """{"Name":"***","Order":{}}""")]
     [InlineData(
         """{"Name":"***","Parts":[{"Name":"gone","n":1},{"Name":"kept","n":2}]}""", """{"Name":"***","Parts":[{"Name":"kept","n":2}]}""")]
     [InlineData(
@@ -87,18 +89,17 @@ public sealed class EventContentTests(Database database) : EventFixture(database
         """{"Name":"***","Parts":[{"Name":"***","n":1},{"Name":"***","n":2}]}""")]
     public void Masking_changes_only_what_its_function_changes(string stored, string expected)
     {
-        var id = $"{Guid.NewGuid()}";
         var options = new JsonSerializerOptions(JsonSerializerOptions.Default) { PropertyNameCaseInsensitive = true };
         options.MakeReadOnly();
         var codec = new EventCodec<Stamped>(options.GetTypeInfo<Stamped>(), null, null);
-        var row = new EventRow("a", 1, Guid.Empty, DateTimeOffset.MinValue, stored.Replace("ID", id))
+        var row = new EventRow("a", 1, Guid.Empty, DateTimeOffset.MinValue, stored)
         {
             EventMetadata = """{"correlationId":7,"tenant":"n"}""",
         };
 
         var masked = codec.Mask(row, Mask);
 
-        Assert.Equal((expected.Replace("ID", id), """{"tenant":"n","causationId":"c"}"""), (masked.Data, masked.EventMetadata));
+        Assert.Equal((expected, """{"tenant":"n","causationId":"c"}"""), (masked.Data, masked.EventMetadata));
         Assert.Equal(masked, codec.Mask(masked, Mask));
 
         static StoredEvent<Stamped> Mask(StoredEvent<Stamped> one) => one with
@@ -106,6 +107,7 @@ public sealed class EventContentTests(Database database) : EventFixture(database
             Data = one.Data with
             {
                 Name = "***",
+                Order = one.Data.Order is null ? null : new Order(),
                 Parts = one.Data.Parts?.Where(static part => part.Name != "gone")
                     .Select(static part => part.Name == "ann" ? new Part("***") : part).ToArray(),
             },
@@ -129,8 +131,13 @@ public sealed class EventContentTests(Database database) : EventFixture(database
         await Assert.ThrowsAsync<InvalidOperationException>(() => lines.MaskAsync("b", one => one));
 
         await AppendJsonAsync("c", """{"Name": "ann"}""");
+        await AppendJsonAsync("d", """{"Name": "ann", "Born": "1990-01-02"}""");
+        await AppendJsonAsync("e", """{"Name": "ann", "Parts": [{"Name": "x"}, {"Name": "y", "Count": 2}]}""");
         var stamped = new EventStore<Stamped>(Db, JsonOf<Stamped>(), "events");
         await Assert.ThrowsAsync<InvalidOperationException>(() => stamped.MaskAsync("c", one => one with { Data = new("***") }));
+        await Assert.ThrowsAsync<InvalidOperationException>(() => stamped.MaskAsync("d", one => one));
+        await Assert.ThrowsAsync<InvalidOperationException>(
+            () => stamped.MaskAsync("e", one => one with { Data = one.Data with { Parts = [new("***")] } }));
 
         Task<long> MaskAsync(EventUpgrade upgrade) =>
             new EventStore<AccountEvent>(Db, AccountJson.Default.AccountEvent, "events") { Upgrade = upgrade }
@@ -285,8 +292,10 @@ public sealed class EventContentTests(Database database) : EventFixture(database
         public string? Note { get; init; }
     }
 
-    private sealed record Stamped(string Name, Part[]? Parts = null)
+    private sealed record Stamped(string Name, Part[]? Parts = null, HashSet<string>? Tags = null, Order? Order = null)
     {
+        public DateOnly Born { get; private set; }
+
         public Guid Id { get; } = Guid.NewGuid();
     }
 
