@@ -237,6 +237,8 @@ public sealed class SchemaMigratorTests(Database database)
     [InlineData("1_drop_orders.down.cql")]
     [InlineData("2_a_rollback.cql")]
     [InlineData("U7__a.cql")]
+    [InlineData("2_UsersDown.cql")]
+    [InlineData("users_downgrade")]
     public async Task An_undo_script_without_a_partner_stops_all_scripts_unless_it_is_recorded(string name)
     {
         var undo = new SchemaScript(name, $"DROP TABLE IF EXISTS {_table}");
@@ -245,7 +247,7 @@ public sealed class SchemaMigratorTests(Database database)
         Assert.Contains(name, await ErrorAsync(Create, undo));
 
         await RecordAsync(Create, undo);
-        Assert.Equal(["again"], await ApplyAsync(Create, undo, Create with { Name = "again" }));
+        Assert.Equal(["3_undo_history.cql"], await ApplyAsync(Create, undo, Create with { Name = "3_undo_history.cql" }));
     }
 
     [Fact]
@@ -300,7 +302,7 @@ public sealed class SchemaMigratorTests(Database database)
     /// <summary>Applies scripts whatever their names, as earlier clients did.</summary>
     private async Task RecordAsync(params SchemaScript[] scripts)
     {
-        await ApplyAsync([.. scripts.Select(static one => one with { Name = one.Name.Replace(".cql", "") })]);
+        await ApplyAsync([.. scripts.Select(static (one, index) => one with { Name = one.Name == "create" ? one.Name : $"{index}" })]);
         foreach (var (index, script) in scripts.Index())
         {
             await Db.ExecuteAsync($"UPDATE {new CqlName($"{_table}_log")} SET name = {script.Name} WHERE position = {index + 1} IF EXISTS");

@@ -35,6 +35,9 @@ internal sealed class ParsedScript(string text, string keyspace, string history)
             ? $"CREATE KEYSPACE IF NOT EXISTS {first[name.Index..]}"
             : null;
 
+    /// <summary>Whether all statements are CREATE statements, which destroy nothing.</summary>
+    public bool OnlyCreates => Statements.TrueForAll(static one => new StatementShape(one.Text).Operation == "CREATE");
+
     /// <summary>Finds a mistake that would leave the script half applied, or might undo it; null if there is none.</summary>
     public string? FindProblem()
     {

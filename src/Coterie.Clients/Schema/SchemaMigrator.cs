@@ -38,7 +38,8 @@ public sealed class SchemaMigrator(CoterieClient db, string table = "schema_scri
         LogUndoScripts(scripts as ScriptFolder, all.Select(static script => script.Name).Where(names.IsUndo));
         all.RemoveAll(script => names.IsUndo(script.Name));
         var (history, applied) = (new CqlName(keyspace, table), new List<string>());
-        await RefuseUnpairedUndoAsync(history, all, cancellationToken);
+        var unpaired = all.Where(one => ScriptNames.LooksLikeUndo(one.Name) && !new ParsedScript(one.Text, keyspace, table).OnlyCreates);
+        await RefuseUnlessRecordedAsync(history, [.. unpaired.Select(static script => script.Name)], cancellationToken);
         for (var (index, position) = (0, 1); index < all.Count; position++)
         {
             var run = new ScriptRun(db, history, position, all[index], StallTimeout)
@@ -59,10 +60,9 @@ public sealed class SchemaMigrator(CoterieClient db, string table = "schema_scri
         return applied;
     }
 
-    /// <summary>Such a script may be a misnamed undo script, which would destroy what another has made.</summary>
-    private async Task RefuseUnpairedUndoAsync(CqlName history, List<SchemaScript> scripts, CancellationToken cancellationToken)
+    /// <summary>Refuses what may be misnamed undo scripts, which would destroy what others have made.</summary>
+    private async Task RefuseUnlessRecordedAsync(CqlName history, List<string> unpaired, CancellationToken cancellationToken)
     {
-        var unpaired = scripts.Select(static script => script.Name).Where(ScriptNames.LooksLikeUndo).ToList();
         try
         {
             if (unpaired.Count > 0)

@@ -15,9 +15,14 @@ internal sealed partial class ScriptNames(IReadOnlyList<string> names)
     /// </summary>
     public bool IsUndo(string name) => StepsUndoneBy(name).Any(_steps.Contains);
 
-    /// <summary>Whether a file's name is that of an undo script, with or without the script that it undoes.</summary>
-    public static bool LooksLikeUndo(string name) =>
-        IsFile(name) && StepsUndoneBy(name).Any() && !WithoutOneOf(ForwardWords, name).Any() && FlywayStepOf(name, kind: "V") is null;
+    /// <summary>Whether a name may be that of an undo script, with or without the script that it undoes.</summary>
+    public static bool LooksLikeUndo(string name)
+    {
+        var words = WordsOf(CamelHump().Replace(name, "_"));
+        return FlywayStepOf(name, kind: "U") is not null
+            || (words.Intersect([.. UndoWords, "DOWNGRADE", "REVERSE"]).Any() && !words.Intersect(ForwardWords).Any()
+                && FlywayStepOf(name, kind: "V") is null);
+    }
 
     /// <summary>
     /// Returns a warning if a file's name suggests that it runs at another point than its author expects; otherwise null.
@@ -84,4 +89,7 @@ internal sealed partial class ScriptNames(IReadOnlyList<string> names)
 
     [GeneratedRegex("^(?<prefix>[^0-9]*)(?<version>[0-9]+([._-][0-9]+)*)")]
     private static partial Regex Numbered();
+
+    [GeneratedRegex("(?<=[a-z0-9])(?=[A-Z])")]
+    private static partial Regex CamelHump();
 }
