@@ -26,16 +26,14 @@ internal sealed class CellCodec(ValueFormat format, string nullText, EmptyCell e
     private readonly ArrayBufferWriter<byte> _value = new();
     private readonly StringBuilder _text = new();
 
-    /// <inheritdoc cref="ImportOptions.SkipsNulls"/>
-    public bool SkipsNulls { get; init; }
-
     /// <summary>Appends a protocol [value].</summary>
+    /// <param name="skipsNull">True to send a null as unset, which keeps the stored value.</param>
     /// <exception cref="FormatException">The text is not a valid value of the type.</exception>
-    public void Encode(WireType type, ReadOnlySpan<byte> text, bool isQuoted, IBufferWriter<byte> destination)
+    public void Encode(WireType type, ReadOnlySpan<byte> text, bool isQuoted, IBufferWriter<byte> destination, bool skipsNull = false)
     {
         if (IsNull(type, text, isQuoted))
         {
-            WriteLength(destination, SkipsNulls ? UnsetLength : NullLength);
+            WriteLength(destination, skipsNull ? UnsetLength : NullLength);
             return;
         }
 

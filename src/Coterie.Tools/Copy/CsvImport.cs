@@ -47,8 +47,8 @@ public sealed class CsvImport(CqlServer server, ConsistencyLevel level, CopyTabl
     internal async Task<ImportResult> RunAsync(Stream file, string refusedPath, IReadOnlyDictionary<string, WireType> types, IRowWriter writer, CancellationToken cancellationToken)
     {
         var source = ImportFile.Open(file, table, types, options, cancellationToken);
-        var codec = new CellCodec(source.Layout.Values, options.Null, options.Empty) { SkipsNulls = options.SkipsNulls };
-        var encoder = new RowEncoder(table, source.Layout, codec, types, options.TimeToLive);
+        var codec = new CellCodec(source.Layout.Values, options.Null, options.Empty);
+        var encoder = new RowEncoder(table, source.Layout, codec, types, options.TimeToLive) { SkipsNulls = options.SkipsNulls };
 
         using var refused = new RefusedRows(refusedPath, source.Layout.Dialect, source.Layout.FieldNames);
         using var sender = new RowSender(writer, options, table, (row, reason) => refused.Add(row.Line, row.Raw.Span, reason), TimeProvider.System);

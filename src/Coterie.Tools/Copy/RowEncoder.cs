@@ -28,6 +28,7 @@ internal sealed class RowEncoder
     private readonly Insert? _static;
     private readonly int[] _clustering;
     private readonly ArrayBufferWriter<byte> _values = new();
+    private byte[][] _lastPartition = [];
 
     /// <param name="types">The types of the columns, by name.</param>
     public RowEncoder(CopyTable table, FileLayout layout, CellCodec codec, IReadOnlyDictionary<string, WireType> types, int? timeToLive)
@@ -42,6 +43,9 @@ internal sealed class RowEncoder
             ? new Insert(table, [.. layout.Columns.Where(static one => one.Column.Kind is ColumnKind.PartitionKey or ColumnKind.Static)], timeToLive)
             : null;
     }
+
+    /// <inheritdoc cref="ImportOptions.SkipsNulls"/>
+    public bool SkipsNulls { get; init; }
 
     public static string StatementOf(CopyTable table, IEnumerable<TableColumn> columns, int? timeToLive = null)
     {
@@ -61,19 +65,32 @@ internal sealed class RowEncoder
             throw new FormatException($"{_layout.FieldNames[_clustering[0]]}: a key column must not be empty");
         }
 
+        // A file may give a static value only in the first row of its partition.
+        var continues = _static is not null && ContinuesPartition(record);
         _values.ResetWrittenCount();
         BinaryPrimitives.WriteUInt16BigEndian(_values.GetSpan(sizeof(ushort)), (ushort)insert.Columns.Count);
         _values.Advance(sizeof(ushort));
         for (var i = 0; i < insert.Columns.Count; i++)
         {
             var start = _values.WrittenCount + sizeof(int);
-            EncodeField(record, insert.Columns[i].Field, insert.Columns[i].Column);
+            var (field, column) = insert.Columns[i];
+            EncodeField(record, field, column, SkipsNulls || (continues && column.Kind == ColumnKind.Static));
             insert.Parts[i] = Math.Min(start, _values.WrittenCount).._values.WrittenCount;
         }
 
         return _values.WrittenCount < Limits.CqlFrameBytesMax - Limits.StatementBytesMax
             ? new OutgoingRow(record.Line, insert.Statement, _values.WrittenSpan.ToArray(), record.Raw.ToArray(), insert.Places.Find(_values.WrittenSpan, insert.Parts))
             : throw new FormatException($"the row has {_values.WrittenCount} bytes, too many for one request");
+    }
+
+    private bool ContinuesPartition(CsvReader record)
+    {
+        var last = _lastPartition;
+        _lastPartition =
+        [
+            .. from one in _layout.Columns where one.Column.Kind == ColumnKind.PartitionKey select record.Field(one.Field, out _).ToArray(),
+        ];
+        return last.Length > 0 && last.Zip(_lastPartition).All(static pair => pair.First.AsSpan().SequenceEqual(pair.Second));
     }
 
     private bool IsAbsent(CsvReader record, int field) =>
@@ -95,7 +112,7 @@ internal sealed class RowEncoder
         }
     }
 
-    private void EncodeField(CsvReader record, int field, TableColumn column)
+    private void EncodeField(CsvReader record, int field, TableColumn column, bool skipsNull)
     {
         var type = _types[column.Name];
         var text = record.Field(field, out var isQuoted);
@@ -106,7 +123,7 @@ internal sealed class RowEncoder
 
         try
         {
-            _codec.Encode(type, text, isQuoted, _values);
+            _codec.Encode(type, text, isQuoted, _values, skipsNull);
         }
         catch (Exception e) when (e is FormatException or MalformedDataException)
         {

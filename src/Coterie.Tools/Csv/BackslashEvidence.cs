@@ -65,9 +65,10 @@ internal sealed class BackslashEvidence(CsvDialect dialect)
             {
                 hasEscape = true;
             }
-            else if (isBackslash && next != dialect.Delimiter && next is not ((byte)'\n' or (byte)'\r'))
+            else if (isBackslash)
             {
                 hasStray = true;
+                Stray ??= next != dialect.Delimiter && next is not ((byte)'\n' or (byte)'\r') ? line : null;
             }
             else
             {
@@ -78,7 +79,6 @@ internal sealed class BackslashEvidence(CsvDialect dialect)
         }
 
         Escape ??= hasEscape && (isQuoted || !hasStray) ? line : null;
-        Stray ??= hasStray ? line : null;
     }
 
     private void AddUnescaped(ReadOnlySpan<byte> text, long line)

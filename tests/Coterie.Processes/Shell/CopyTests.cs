@@ -122,6 +122,21 @@ public sealed class CopyTests(SharedCluster shared) : IDisposable
     }
 
     [Fact]
+    public async Task A_static_value_may_be_given_only_in_the_first_row_of_its_partition()
+    {
+        var (given, stored) = (_directory["given.csv"], _directory["stored.csv"]);
+        await File.WriteAllTextAsync(given, "1,1,kept\n1,2,\n2,1,\n2,2,\n");
+
+        await SucceedAsync($"""
+            CREATE TABLE shared.sparse (k int, c int, s text static, PRIMARY KEY (k, c));
+            INSERT INTO shared.sparse (k, s) VALUES (2, 'old');
+            COPY shared.sparse FROM '{given}'; COPY shared.sparse TO '{stored}'
+            """);
+
+        Assert.Equal(["1,1,kept", "1,2,kept", "2,1,", "2,2,"], (await File.ReadAllLinesAsync(stored)).Order());
+    }
+
+    [Fact]
     public async Task An_import_into_an_add_wins_table_can_be_repeated_and_revives_no_deleted_row()
     {
         const string Kept = "00000000-0000-4000-8000-000000000001", Gone = "00000000-0000-4000-8000-000000000002";

@@ -198,7 +198,7 @@ public sealed class CellCodecTests
     public void A_null_is_sent_as_unset_only_on_request()
     {
         var value = new ArrayBufferWriter<byte>();
-        new CellCodec(new ValueFormat(), "", EmptyCell.ByQuotes) { SkipsNulls = true }.Encode(TypeOf("int"), [], isQuoted: false, value);
+        new CellCodec(new ValueFormat(), "", EmptyCell.ByQuotes).Encode(TypeOf("int"), [], isQuoted: false, value, skipsNull: true);
         Assert.Equal(-2, BinaryPrimitives.ReadInt32BigEndian(value.WrittenSpan));
     }
 

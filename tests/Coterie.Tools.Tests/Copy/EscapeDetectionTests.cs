@@ -35,6 +35,7 @@ public sealed class EscapeDetectionTests
     [InlineData(@"a~""\\note""~b\\c", @"a~\\note~b\\c", 5_000, 10_002)]
     [InlineData(@"""one\ntwo""", @"one\ntwo", 0, 1)]
     [InlineData(@"""one\ntwo""~""yes \ no""", @"one\ntwo~yes \ no", 0, 1)]
+    [InlineData(@"a\\b~""x\,y""", @"a\\b~x\,y", 0, 1)]
     [InlineData(@"a\\b~\q", @"a\\b~\q", 0, 1)]
     [InlineData(@"a~""Baker\'s""", @"a~Baker\'s", 0, 2)]
     [InlineData(@"C:\dir~12\""", @"C:\dir~12\""", 0, 2)]
