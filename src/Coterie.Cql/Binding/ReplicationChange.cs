@@ -30,9 +30,11 @@ internal sealed class ReplicationChange(
         var hasFactor = _given.TryGetValue(KeyspaceOptions.ReplicationFactor, out var text);
         if (after is not NetworkTopologyStrategy { ReplicationFactors: var factors })
         {
-            return hasFactor || before is SimpleStrategy
-                ? LoweredInAll()
-                : throw Refusal("gives no replication factor", $"'SimpleStrategy', 'replication_factor': {Copies(before)}");
+            var problem = before is SimpleStrategy ? null
+                : !hasFactor ? "gives no replication factor"
+                : _old.Count > 1 && Copies(after) < Copies(before) ? "would delete copies in data centres that it does not name"
+                : null;
+            return problem is null ? LoweredInAll() : throw Refusal(problem, $"'SimpleStrategy', 'replication_factor': {Copies(before)}");
         }
 
         var unnamed = factors.Keys.Where(name => !_given.ContainsKey(name)).ToList();

@@ -109,6 +109,10 @@ public sealed class EmptyRegionTests : IAsyncLifetime
         $"{Topology}, 'east': 1, 'west': 1", $"{Topology}, 'replication_factor': 2, 'west': 0", $"{Topology}, 'east': 2, 'west': 0")]
     [InlineData($"{Topology}, 'east': 2", Topology, $"{Topology}, 'east': 2, 'west': 2")]
     [InlineData($"{Topology}, 'east': 2, 'west': 1", "'class': 'SimpleStrategy'", "'class': 'SimpleStrategy', 'replication_factor': 3")]
+    [InlineData(
+        $"{Topology}, 'east': 1, 'west': 1",
+        "'class': 'SimpleStrategy', 'replication_factor': 1",
+        "'class': 'SimpleStrategy', 'replication_factor': 2")]
     public async Task An_alter_that_does_not_say_what_it_would_do_is_refused_with_one_that_does(string before, string asked, string shown)
     {
         await _west.RunAsync($"CREATE KEYSPACE k WITH replication = {{{before}}}");
