@@ -49,7 +49,7 @@ public static class DamagedStoreRule
         }
 
         return own.Where(static range => range.IsLeaderBased).DistinctBy(static range => range.Group.Id)
-            .Where(range => !GoesOnWithout(self, range.Group, committed.GetValueOrDefault(range.Group.Id), reports))
+            .Where(range => !GoesOnWithout(self, range.Group, committed, reports))
             .Select(range => $"a Raft group of {NameOf(metadata, range.Table)} would have no majority of complete copies without it")
             .FirstOrDefault();
     }
@@ -57,8 +57,13 @@ public static class DamagedStoreRule
     private static IEnumerable<NodeId> OthersOf(ReplicaGroup group, NodeId self) => group.Present.Except([self, .. group.Gone]);
 
     /// <summary>Whether all other members of a Raft group have its rows and its log up to the index, and are a majority.</summary>
-    private static bool GoesOnWithout(NodeId self, ReplicaGroup group, long committed, IReadOnlyDictionary<NodeId, StoreReport> reports)
+    /// <remarks>
+    /// If the member here cannot start, the majority is enough. It cannot report its term then, and a passive member waits for that.
+    /// </remarks>
+    private static bool GoesOnWithout(
+        NodeId self, ReplicaGroup group, IReadOnlyDictionary<GroupId, long> indexes, IReadOnlyDictionary<NodeId, StoreReport> reports)
     {
+        var runsHere = indexes.TryGetValue(group.Id, out var committed);
         List<(NodeId Node, GroupCopy Copy)> complete =
         [
             .. from report in reports
@@ -68,7 +73,7 @@ public static class DamagedStoreRule
                select (report.Key, copy),
         ];
         var votes = complete.Aggregate(0UL, (mask, member) => mask | (1UL << group.Roster.MemberIdOf(member.Node)));
-        return OthersOf(group, self).All(node => complete.Exists(member => member.Node == node))
+        return (runsHere ? OthersOf(group, self).All(node => complete.Exists(member => member.Node == node)) : complete.Count > 0)
             && complete.TrueForAll(member => member.Copy.Membership.IsMajority(votes));
     }
 

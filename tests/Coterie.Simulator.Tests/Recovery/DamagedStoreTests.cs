@@ -112,6 +112,23 @@ public sealed class DamagedStoreTests
         Assert.Equal(Below(2 * RowCount), script.KeysOf("r"));
     });
 
+    /// <summary>The emptied member stays passive until it has the term of the other, which cannot start.</summary>
+    [Fact]
+    public void An_unreadable_log_is_replaced_while_another_of_five_members_is_passive() => Run(Nodes(5), 5, LeaderBased, static script =>
+    {
+        var (damaged, emptied) = (script.Cluster.Nodes[3], script.Cluster.Nodes[4]);
+        Rot(damaged, StorageArea.Raft, isFound: false);
+        damaged.Kill();
+        emptied.Kill();
+        emptied.LoseStore();
+        damaged.Start();
+        emptied.Start();
+
+        script.Await(() => damaged.StoresSetAside.Count > 0);
+        AwaitWhole(script);
+        Assert.Equal(Below(RowCount), script.KeysOf("r"));
+    });
+
     [Fact]
     public void A_takeover_does_not_erase_rows_whose_log_cannot_be_read() => Run(Nodes(3), 1, LeaderBased, static script =>
     {
