@@ -82,6 +82,14 @@ internal static partial class ForeignSchema
 
     private static (Clause Option, string Reason)? Choose(List<Clause> options, string error, bool omitsUnknown)
     {
+        if (!omitsUnknown && options.Find(static option => AsksForProtection().IsMatch($"{option.Name} {option.Value}")) is { } protection)
+        {
+            throw new CqlErrorException(
+                (int)ErrorCode.Configuration,
+                $"Coterie neither encrypts its files nor keeps a table's history, as the option '{protection.Name}' asks. "
+                + "Use encrypted volumes and scheduled backups, and remove the option");
+        }
+
         var shared = options.FindAll(static option => Shared.Contains(option.Name));
         var storage = options.Find(IsForeignStorage)
             ?? shared.Where(option => error.Contains(option.Name, StringComparison.Ordinal)).MaxBy(static option => option.Name.Length)
@@ -146,6 +154,16 @@ internal static partial class ForeignSchema
 
     [GeneratedRegex(@"\A\{\s*\}|'enabled'\s*:\s*'?false", RegexOptions.IgnoreCase)]
     private static partial Regex SwitchedOff();
+
+    /// <summary>Matches an option with which the schema's author has asked for encryption, or for point-in-time recovery.</summary>
+    [GeneratedRegex(
+        """
+        \Ascylla_encryption_options\s(?!.*'none')
+        | \Acompression\s.*Encrypt
+        | \Acustom_properties\s.*(CUSTOMER_MANAGED_KMS_KEY | 'point_in_time_recovery'\s*:\s*\{\s*'status'\s*:\s*'enabled')
+        """,
+        RegexOptions.IgnoreCase | RegexOptions.IgnorePatternWhitespace | RegexOptions.Singleline)]
+    private static partial Regex AsksForProtection();
 
     /// <summary>One <c>name = value</c> of a statement.</summary>
     private sealed class Clause(string statement, Match match)
