@@ -121,8 +121,9 @@ zones:
   count: 0
 
 # ScheduleAnyway prefers an even spread, and DoNotSchedule requires it.
+# Two pods on one host could have a quorum of some rows. Zones are only preferred, since hosts without a zone would take no pod.
 spread:
-  hosts: ScheduleAnyway
+  hosts: DoNotSchedule
   zones: ScheduleAnyway
 
 # How long a restarted pod must be ready before a rollout goes on. Kubernetes ignores it before 1.34, and no request depends on it.
