@@ -40,7 +40,7 @@ public sealed class FeedRebuildTests(Database database) : ProcessorFixture(datab
         await ProjectsAsync(40, 5);
     }
 
-    /// <summary>As after two restores: neither feed has a record, and the cursor 0 is valid in both.</summary>
+    /// <summary>Neither feed has a record, and the cursor 0 is valid in both.</summary>
     [Fact]
     public async Task A_reader_notices_that_its_table_was_replaced_although_no_record_comes()
     {

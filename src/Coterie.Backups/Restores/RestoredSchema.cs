@@ -137,7 +137,7 @@ internal sealed class RestoredSchema(
             return;
         }
 
-        while (Companions.StartHistory(table, Current(step), time.GetUtcNow()) is { } change)
+        while (Companions.StartHistory(table, Current(step), time.GetUtcNow(), metadata().FormatLevel) is { } change)
         {
             var (outcome, unconfirmed) = await ResultOfAsync(changer.ChangeAsync(change, cancellationToken));
             if (outcome.Refusal != ChangeRefusal.None)

@@ -33,10 +33,13 @@ public sealed record FeedOptions(bool IsOn, int Shards, int KeepSeconds)
     /// <summary>The format level from which a write gets its number only once a majority has it.</summary>
     public static FormatLevel MajoritySince { get; } = new(11);
 
+    /// <summary>The format level from which a new feed can begin with an <see cref="Offset"/>.</summary>
+    public static FormatLevel FirstOffsetSince { get; } = new(13);
+
     /// <summary>Rises when the feed is turned on again, taken over or rolled back. In each shard, a break separates periods.</summary>
     public int Period { get; init; }
 
-    /// <summary>How far rollbacks have moved the numbers ahead; 0 if there was none.</summary>
+    /// <summary>How far a restore and rollbacks have moved the numbers ahead; 0 if there was none.</summary>
     public long Offset { get; init; }
 
     /// <summary>The break of the last takeover or rollback; 0 if there was none. Earlier numbers may have been given twice.</summary>

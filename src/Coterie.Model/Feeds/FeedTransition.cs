@@ -91,6 +91,8 @@ internal static class FeedTransition
         var feed = new FeedOptions(IsOn: true, FeedOptions.DefaultShards, FeedOptions.DefaultKeepSeconds).With(table.Feeds[^1].Options) with
         {
             Id = new StorageId(metadata.NextStorageId),
+            Period = table.Options.Feed?.Period ?? 0,
+            Offset = table.Options.Feed?.Offset ?? 0,
         };
         table = table.WithOptions(table.Options.Items is ItemTable { Streams: [.. var earlier, var stream] } items
             ? table.Options with { Items = items with { Streams = [.. earlier, stream with { Feed = feed }] } }

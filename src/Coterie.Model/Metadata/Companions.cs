@@ -1,4 +1,5 @@
 using Coterie.Model.Feeds;
+using Coterie.Model.Formats;
 using Coterie.Model.Items;
 using Coterie.Model.Schema;
 using static Coterie.Model.Metadata.ChangeOutcome;
@@ -64,7 +65,7 @@ public static class Companions
             : null;
 
     /// <summary>The change that gives a filled copy a new history with the original's settings; null if it needs none.</summary>
-    public static MetadataChange? StartHistory(TableSchema original, TableSchema copy, DateTimeOffset now)
+    public static MetadataChange? StartHistory(TableSchema original, TableSchema copy, DateTimeOffset now, FormatLevel level)
     {
         if (HistoryOf(original) is null || HistoryOf(copy) is not null)
         {
@@ -80,6 +81,8 @@ public static class Companions
             return Change(copy, items with { Streams = items.Streams.Add(next) });
         }
 
+        // The numbers begin above the original's, so that its cursors are refused, and do not skip the copy's first records.
+        feed = level >= FeedOptions.FirstOffsetSince ? feed.AfterRollback(now) : feed;
         return new AlterTable(copy.Keyspace, copy.Name, IfExists: false, new SetTableOptions(new() { Feed = feed }, GivenOptions.None));
     }
 

@@ -32,7 +32,7 @@ internal sealed class ShardReader(FeedRows rows, int shard, IRecordSink records,
     {
         if (LossBreak > 0 && first <= LossBreak)
         {
-            var cause = rows.Feed.Options.Offset > 0 ? "a rollback or a takeover" : "a takeover";
+            var cause = rows.Feed.Options.Offset > 0 ? "a restore, a rollback or a takeover" : "a takeover";
             throw Refusal(first.Value, $"is at a break: {cause} may have lost changes. The later records follow the cursor {LossBreak}");
         }
 

@@ -238,7 +238,7 @@ public sealed class RestoreTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_table_with_a_feed_is_restored_with_a_new_one_that_begins_at_1()
+    public async Task A_table_with_a_feed_is_restored_with_a_new_one_that_refuses_earlier_cursors()
     {
         await RunAsync("CREATE TABLE s.log (k int PRIMARY KEY) WITH feed = {'shards': 2}", "INSERT INTO s.log (k) VALUES (1)");
         await BackUpAsync("one");
@@ -248,7 +248,9 @@ public sealed class RestoreTests : IAsyncLifetime
         Assert.Equal(1, await CountAsync("s.log"));
         Assert.Equal(0, await CountAsync("s.log_feed"));
         await RunAsync("INSERT INTO s.log (k) VALUES (2)");
-        await Until.TrueAsync("the write is numbered", async () => await CountAsync("s.log_feed WHERE feed_seq = 1 ALLOW FILTERING") == 1);
+        await Until.TrueAsync("the write is numbered", async () => await CountAsync("s.log_feed") == 1);
+        var refusal = await Assert.ThrowsAsync<CqlErrorException>(() => CountAsync("s.log_feed WHERE feed_shard = 0 AND feed_seq > 0"));
+        Assert.Contains("at a break: a restore", refusal.Message, StringComparison.Ordinal);
     }
 
     /// <summary>Runs a restore from the backup <c>one</c> that writes no rows, and is interrupted while filling <c>s.b</c>.</summary>
