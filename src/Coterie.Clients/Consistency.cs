@@ -33,6 +33,6 @@ public enum Consistency
     /// <summary>Paxos among the replicas in the local data centre.</summary>
     LocalSerial = 9,
 
-    /// <summary>One replica in the local data centre.</summary>
+    /// <summary>The default of other drivers. Coterie serves it as <see cref="LocalQuorum"/>, but one of two copies suffices.</summary>
     LocalOne = 10,
 }

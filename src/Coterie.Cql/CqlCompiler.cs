@@ -18,7 +18,8 @@ public static class CqlCompiler
     public static Plan Compile(string text, ClusterMetadata metadata, ISystemSchema system, string? keyspace, IdSource ids)
     {
         var scope = new Scope(metadata, system, keyspace, ids);
-        Plan plan = StatementParser.Parse(text) switch
+        var statement = StatementParser.Parse(text);
+        Plan plan = statement switch
         {
             SelectStatement select => SelectBinder.Bind(select, scope),
             ModificationStatement modification => ModificationBinder.Bind(modification, scope),
@@ -42,6 +43,7 @@ public static class CqlCompiler
             _ => throw new CqlInvalidException("The statement is not supported"),
         };
         plan.DependsOnUse = scope.UsesKeyspace;
+        (plan as SchemaPlan)?.IgnoresAbsentNodes = statement.IgnoresAbsentNodes;
         return RestoredTableRules.Check(ItemTableRules.Check(plan, metadata));
     }
 

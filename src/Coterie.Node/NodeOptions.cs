@@ -93,6 +93,12 @@ public sealed record NodeOptions
     /// <summary>Reads and writes slower than this are counted and logged. Zero disables this.</summary>
     public TimeSpan SlowAfter { get; init; }
 
+    /// <summary>Whether LOCAL_ONE means one replica. Otherwise it is served as LOCAL_QUORUM, since drivers send it by default.</summary>
+    public bool IsLocalOneLiteral { get; init; }
+
+    /// <summary>Whether writes are accepted however far their timestamps are from this node's time.</summary>
+    public bool AllowsAnyTimestamp { get; init; }
+
     public ListenerOptions Listener { get; init; } = new();
 
     public TransportOptions Transport { get; init; } = new();

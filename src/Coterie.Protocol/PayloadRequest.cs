@@ -10,6 +10,7 @@ namespace Coterie.Protocol;
 /// are unambiguous: the count is at most the number of nodes, so its first byte is zero, which is not an ASCII digit.
 /// <c>coterie.id</c>: a 16-byte idempotency key for a counter increment, so that a retry counts only once.
 /// <c>coterie.vote</c>, with any value: requests a replica report in the response's payload.
+/// <c>coterie.any-timestamp</c>, with any value: the timestamps are copied or chosen on purpose, so their limits do not apply.
 /// <c>traceparent</c>: the client's trace that the request belongs to (W3C Trace Context).
 /// </summary>
 /// <param name="Required">0 if the payload does not specify it.</param>
@@ -18,6 +19,7 @@ public readonly record struct PayloadRequest(int Required, bool WantsReport)
     public const string ReportKey = "coterie.vote";
     public const string RequiredKey = "coterie.required";
     public const string IdKey = "coterie.id";
+    public const string AnyTimestampKey = "coterie.any-timestamp";
 
     /// <summary>The message of the Overloaded error for an increment whose row has no room for its id. Clients match this text.</summary>
     public const string NoRoomForId = $"The row has no room for another {IdKey}. Nothing was applied; the increment can be sent without an id";
@@ -27,6 +29,8 @@ public readonly record struct PayloadRequest(int Required, bool WantsReport)
 
     /// <summary>The idempotency key of a counter increment. Null if the payload has none.</summary>
     public Guid? Id { get; init; }
+
+    public bool HasAnyTimestamp { get; init; }
 
     /// <summary>The W3C traceparent value as received. Null if the payload has none.</summary>
     public string? TraceParent { get; init; }
@@ -38,6 +42,7 @@ public readonly record struct PayloadRequest(int Required, bool WantsReport)
     {
         var required = 0;
         var wantsReport = false;
+        var hasAnyTimestamp = false;
         Guid? id = null;
         string? traceParent = null;
         var count = reader.ReadCount(bytesEach: 6);
@@ -48,6 +53,10 @@ public readonly record struct PayloadRequest(int Required, bool WantsReport)
             if (key.SequenceEqual("coterie.vote"u8))
             {
                 wantsReport = true;
+            }
+            else if (key.SequenceEqual("coterie.any-timestamp"u8))
+            {
+                hasAnyTimestamp = true;
             }
             else if (key.SequenceEqual("coterie.required"u8))
             {
@@ -63,19 +72,21 @@ public readonly record struct PayloadRequest(int Required, bool WantsReport)
             }
         }
 
-        return new PayloadRequest(required, wantsReport) { Id = id, TraceParent = traceParent };
+        return new PayloadRequest(required, wantsReport) { Id = id, TraceParent = traceParent, HasAnyTimestamp = hasAnyTimestamp };
     }
 
     /// <summary>Begins a request frame with these options as its custom payload, or without a payload if none is set.</summary>
     public void BeginFrame(FrameWriter frame, FrameFlags flags)
     {
-        var keys = (WantsReport ? 1 : 0) + (Required > 0 ? 1 : 0) + (Id is null ? 0 : 1) + (TraceParent is null ? 0 : 1);
+        var keys = (WantsReport ? 1 : 0) + (Required > 0 ? 1 : 0) + (Id is null ? 0 : 1) + (TraceParent is null ? 0 : 1)
+            + (HasAnyTimestamp ? 1 : 0);
         frame.BeginFrame(keys > 0 ? flags | FrameFlags.CustomPayload : flags);
         if (keys > 0)
         {
             frame.WriteShort(keys);
             Write(ReportKey, WantsReport ? [] : null);
             Write(RequiredKey, Required > 0 ? Encoding.ASCII.GetBytes(Required.ToString(CultureInfo.InvariantCulture)) : null);
+            Write(AnyTimestampKey, HasAnyTimestamp ? [] : null);
             Write(IdKey, Id?.ToByteArray(bigEndian: true));
             Write("traceparent", TraceParent is null ? null : Encoding.ASCII.GetBytes(TraceParent));
         }

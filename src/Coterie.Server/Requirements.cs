@@ -7,7 +7,8 @@ namespace Coterie.Server;
 internal static class Requirements
 {
     /// <summary>The requirements, indexed by consistency level. SERIAL and LOCAL_SERIAL map to their Paxos quorums.</summary>
-    public static ReplicaRequirement[] Of(KeyspaceSchema keyspace, string localDatacenter)
+    /// <param name="isLocalOneLiteral">Whether LOCAL_ONE means one replica, and not <see cref="ReplicaShare.MajorityOrOne"/>.</param>
+    public static ReplicaRequirement[] Of(KeyspaceSchema keyspace, string localDatacenter, bool isLocalOneLiteral = true)
     {
         var counts = keyspace.Replication.FactorsSeenFrom(localDatacenter);
         var requirements = new ReplicaRequirement[ConsistencyLevelNames.Count];
@@ -17,6 +18,10 @@ internal static class Requirements
             requirements[(int)level] = ReplicaCounts.For(meant, counts, localDatacenter) with { Share = ShareOf(meant) };
         }
 
+        var local = requirements[(int)ConsistencyLevel.LocalQuorum];
+        requirements[(int)ConsistencyLevel.LocalOne] = isLocalOneLiteral
+            ? local.Exactly(1)
+            : local with { Share = ReplicaShare.MajorityOrOne };
         return requirements;
     }
 
@@ -32,7 +37,6 @@ internal static class Requirements
     {
         (SimpleStrategy, ConsistencyLevel.LocalSerial) or (_, ConsistencyLevel.Serial) => ConsistencyLevel.Quorum,
         (_, ConsistencyLevel.LocalSerial) => ConsistencyLevel.LocalQuorum,
-        (SimpleStrategy, ConsistencyLevel.LocalOne) => ConsistencyLevel.One,
         (SimpleStrategy, ConsistencyLevel.LocalQuorum or ConsistencyLevel.EachQuorum) => ConsistencyLevel.Quorum,
         _ => level,
     };

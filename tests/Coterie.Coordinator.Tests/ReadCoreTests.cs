@@ -49,7 +49,7 @@ public sealed class ReadCoreTests
     [InlineData("aaabbb", ConsistencyLevel.LocalQuorum, "begin>D0d1.", "0k1>.", "1k1>=")]
     [InlineData("aaabbb", ConsistencyLevel.LocalQuorum, "begin>D0d1.", "0f>D2.", "1f>xFailure 0/2 2f")]
     [InlineData("aaabbb", ConsistencyLevel.EachQuorum, "begin>D0d1d3d4.", "0k1>.", "1k1>.", "3k1>.", "4u>d5.", "5k1>=")]
-    [InlineData("aaabbb", ConsistencyLevel.LocalOne, "begin>D0.", "0k1>=")]
+    [InlineData("aabbb", ConsistencyLevel.LocalOne, "begin>D0.", "0k1>=")]
     public void Local_levels_query_only_the_local_data_centre(string datacenters, ConsistencyLevel level, params string[] script) =>
         Play(datacenters, level, ReadMode.Digests, script);
 

@@ -29,7 +29,7 @@ public sealed class WriteCoreTests
     [InlineData("aaa", ConsistencyLevel.All, "0k 1u", "Timeout 1/3 0f 2")]
     [InlineData("aaaaa", ConsistencyLevel.Quorum, "0k 1f 2f 3k 4k", "Success 3/3 2f 5")]
     [InlineData("aaabbb", ConsistencyLevel.Quorum, "3k 4k 5k 0k", "Success 4/4 0f 4")]
-    [InlineData("aaabbb", ConsistencyLevel.LocalOne, "3k 4k 5k 1k", "Success 1/1 0f 4")]
+    [InlineData("aabbbb", ConsistencyLevel.LocalOne, "3k 4k 5k 1k", "Success 1/1 0f 4")]
     [InlineData("aaabbb", ConsistencyLevel.LocalQuorum, "3k 4k 5k 0k 1k", "Success 2/2 0f 5")]
     [InlineData("aaabbb", ConsistencyLevel.LocalQuorum, "3f 4f 5f 0k 1k", "Success 2/2 0f 5")]
     [InlineData("aaabbb", ConsistencyLevel.LocalQuorum, "3k 4k 0f 5k 1f", "Failure 0/2 2f 5")]
@@ -93,7 +93,7 @@ public sealed class WriteCoreTests
     {
         var core = Begin("aaa", TestReplicas.Requirement("aaa", level), "xxx", own: 1, needsOwn: true);
         Assert.Equal(expected, Play(core, replies));
-        Assert.False(core.WaitsForOwn);
+        Assert.False(core.WaitsBriefly);
     }
 
     [Fact]
@@ -110,10 +110,10 @@ public sealed class WriteCoreTests
     {
         var core = Begin("aaa", TestReplicas.Requirement("aaa", ConsistencyLevel.Quorum), "xxx", own: 1);
         Assert.False(core.OnReply(0, ReplyStatus.Ok));
-        Assert.False(core.WaitsForOwn);
+        Assert.False(core.WaitsBriefly);
         Assert.False(core.OnReply(2, ReplyStatus.Ok));
-        Assert.True(core.WaitsForOwn);
-        Assert.True(core.OwnIsLate());
+        Assert.True(core.WaitsBriefly);
+        Assert.True(core.StopWaiting());
         Assert.Equal(RequestResult.Success, core.Outcome.Result);
     }
 

@@ -92,14 +92,14 @@ public sealed class ConditionalWriteTests
         Assert.Contains("Cannot mix", Assert.Throws<CqlInvalidException>(() => _db.WriteIf($"BEGIN BATCH {statements}; APPLY BATCH")).Message, StringComparison.Ordinal);
 
     [Fact]
-    public void Range_and_partition_deletes_spare_rows_written_by_the_same_batch()
+    public void Range_and_partition_deletes_spare_rows_that_the_batch_writes_later()
     {
         _db.Create("CREATE TABLE p (k int PRIMARY KEY, v int, w int)");
         _db.Write("INSERT INTO t (k, c, v) VALUES (1, 1, 1)");
         _db.Write("INSERT INTO t (k, c, v) VALUES (1, 2, 1)");
-        Assert.Null(_db.WriteIf("BEGIN BATCH UPDATE t SET v = 2 WHERE k = 1 AND c = 1 IF v = 1; DELETE FROM t WHERE k = 1; APPLY BATCH"));
+        Assert.Null(_db.WriteIf("BEGIN BATCH DELETE FROM t WHERE k = 1; UPDATE t SET v = 2 WHERE k = 1 AND c = 1 IF v = 1; APPLY BATCH"));
         Assert.Equal(["1|2"], _db.Read("SELECT c, v FROM t"));
-        Assert.Null(_db.WriteIf("BEGIN BATCH INSERT INTO t (k, c, v) VALUES (1, 5, 5) IF NOT EXISTS; DELETE FROM t WHERE k = 1 AND c > 0; APPLY BATCH"));
+        Assert.Null(_db.WriteIf("BEGIN BATCH DELETE FROM t WHERE k = 1 AND c > 0; INSERT INTO t (k, c, v) VALUES (1, 5, 5) IF NOT EXISTS; APPLY BATCH"));
         Assert.Equal(["5|5"], _db.Read("SELECT c, v FROM t"));
 
         _db.Write("INSERT INTO p (k, v, w) VALUES (1, 1, 1)");

@@ -36,10 +36,20 @@ public sealed class FilterTests
     [InlineData("m['a'] = 1 AND m['a'] = 2")]
     public void Nothing_is_read_where_restrictions_contradict_each_other(string where) => Assert.Empty(Reads(where));
 
-    private IReadOnlyList<ReadCommand> Reads(string where)
+    [Theory]
+    [InlineData("v > 1 AND v < 9", "(1, 9)", true)]
+    [InlineData("v > 1 AND w = 'x'", "[x, x]", false)]
+    [InlineData("m['a'] = 1 AND m['b'] = 2", "[1, 1]", false)]
+    public void Replicas_whose_rows_are_merged_filter_by_one_cell(string where, string expected, bool suffices)
+    {
+        var command = Assert.Single(Reads(where, mergesReplicas: true));
+        Assert.Equal((expected, suffices), (Show(Assert.Single(Assert.Single(command.Filters).Ranges)), command.FiltersSuffice));
+    }
+
+    private IReadOnlyList<ReadCommand> Reads(string where, bool mergesReplicas = false)
     {
         var plan = CqlCompiler.Compile($"SELECT * FROM t WHERE {where} ALLOW FILTERING", _db.Metadata with { FormatLevel = FormatLevel.Newest }, new NoSystem(), "ks", new TestIds());
-        return Assert.IsType<TableSelectPlan>(plan).Reads(Values.Bind(), 0);
+        return Assert.IsType<TableSelectPlan>(plan).Reads(Values.Bind(), 0, mergesReplicas);
     }
 
     private static string Show(ValueRange range)

@@ -156,7 +156,7 @@ public sealed class PlanTests
             set.Clear();
             for (var i = 0; i < 100; i++)
             {
-                plan.AppendTo(set, Values.Bind(i % 50), new StampContext(new WriteTimestamp(i), new CreationTime(6)), []);
+                plan.AppendTo(set, Values.Bind(i % 50), new StampContext(new WriteTimestamp(i), new CreationTime(6)) { IsGiven = true }, []);
             }
 
             Assert.Equal(50, set.Count);

@@ -16,12 +16,12 @@ public sealed class QuorumVerdictTests
     [InlineData("3,3", "QUORUM", "QUORUM", QuorumPromise.Strong, 2)]
     [InlineData("3,3", "LOCAL_QUORUM", "LOCAL_QUORUM", QuorumPromise.StrongWithinDatacenter, 1)]
     [InlineData("3,3", "LOCAL_QUORUM", "EACH_QUORUM", QuorumPromise.Strong, 1)]
-    [InlineData("3,3", "LOCAL_ONE", "EACH_QUORUM", QuorumPromise.Eventual, 0)]
+    [InlineData("3,3", "LOCAL_ONE", "EACH_QUORUM", QuorumPromise.Strong, 1)]
     [InlineData("3,3", "QUORUM", "LOCAL_QUORUM", QuorumPromise.Eventual, 0)]
-    [InlineData("3,3", "ALL", "LOCAL_ONE", QuorumPromise.Strong, 1)]
+    [InlineData("2,2", "ALL", "LOCAL_ONE", QuorumPromise.Strong, 1)]
     [InlineData("3,3", "5", "LOCAL_QUORUM", QuorumPromise.Strong, 1)]
     [InlineData("1,3", "LOCAL_QUORUM", "LOCAL_QUORUM", QuorumPromise.StrongWithinDatacenter, 1)]
-    [InlineData("1,3", "LOCAL_ONE", "LOCAL_QUORUM", QuorumPromise.Eventual, 1)]
+    [InlineData("1,2", "LOCAL_ONE", "LOCAL_ONE", QuorumPromise.Eventual, 1)]
     public void Each_setting_has_its_guarantee_and_minimum_overlap(string replicas, string read, string write, QuorumPromise promise, int meet)
     {
         var verdict = Verdict(new QuorumWords { Replicas = replicas, Read = read, Write = write });

@@ -144,8 +144,8 @@ public sealed class RequestQuorumTests
             ConsistencyLevel.Three => set.Count >= 3,
             ConsistencyLevel.Quorum => 2 * set.Count > layout.Replicas,
             ConsistencyLevel.All => set.Count == layout.Replicas,
-            ConsistencyLevel.LocalOne => local >= 1,
-            ConsistencyLevel.LocalQuorum => 2 * local > layout.Datacenters[datacenter].Replicas,
+            ConsistencyLevel.LocalOne when layout.Datacenters[datacenter].Replicas == 2 => local >= 1,
+            ConsistencyLevel.LocalOne or ConsistencyLevel.LocalQuorum => 2 * local > layout.Datacenters[datacenter].Replicas,
             _ => Enumerable.Range(0, layout.Datacenters.Count).All(each =>
                 2 * set.Nodes().Count(node => layout.DatacenterOf(node) == each) > layout.Datacenters[each].Replicas),
         };

@@ -19,7 +19,7 @@ internal static partial class CqlCommand
         var json = new Option<bool>("--json") { Description = "Print each row as a JSON object on its own line" };
         var consistency = new Option<string?>("--consistency")
         {
-            Description = "The consistency level. By default ONE, and QUORUM for COPY TO",
+            Description = "The consistency level. By default LOCAL_ONE, which needs a local quorum, and QUORUM for COPY TO",
             HelpName = "LEVEL",
         };
         var command = new Command("cql", "A CQL shell. Type HELP in it for more: COPY to and from CSV files, SOURCE, DESCRIBE")

@@ -18,7 +18,7 @@ namespace Coterie.Cli.Cql;
 /// <param name="level">Null if the user has chosen none.</param>
 internal sealed class CqlShell(CqlServer server, ConsistencyLevel? level, ShellOutput output) : IAsyncDisposable
 {
-    public const ConsistencyLevel DefaultLevel = ConsistencyLevel.One;
+    public const ConsistencyLevel DefaultLevel = ConsistencyLevel.LocalOne;
 
     private const int PageRows = 100;
     private const int PipePageRows = 5_000;

@@ -58,7 +58,7 @@ internal sealed class NodeClient(Connection connection) : IAsyncDisposable
         (await AskAsync(frame => RequestFrames.WritePrepare(frame, statement), cancellationToken)).Markers;
 
     /// <summary>Executes a statement, and prepares it first if the node does not know it.</summary>
-    /// <param name="timestamp">The client-side write timestamp, in microseconds.</param>
+    /// <param name="timestamp">The write timestamp, in microseconds. The node does not compare it, or the statement's, with its time.</param>
     public Task<CqlResult> ExecuteAsync(WireStatement statement, ConsistencyLevel level, long timestamp)
     {
         var values = new FrameWriter();
@@ -70,14 +70,16 @@ internal sealed class NodeClient(Connection connection) : IAsyncDisposable
 
         var bytes = values.Written.ToArray();
         values.Release();
-        return ExecuteAsync([(statement.Text, bytes)], level, timestamp);
+        return ExecuteAsync([(statement.Text, bytes)], level, timestamp, new PayloadRequest { HasAnyTimestamp = true });
     }
 
     /// <summary>Executes one statement, or several as an unlogged batch, which is not atomic across partitions.</summary>
     /// <param name="statements">Each statement with its serialized values: their count, then each [value], which may be null or unset.</param>
-    public async Task<CqlResult> ExecuteAsync(IReadOnlyList<(string Text, ReadOnlyMemory<byte> Values)> statements, ConsistencyLevel level, long timestamp)
+    public async Task<CqlResult> ExecuteAsync(
+        IReadOnlyList<(string Text, ReadOnlyMemory<byte> Values)> statements, ConsistencyLevel level, long timestamp,
+        PayloadRequest payload = default)
     {
-        var parameters = new RequestParameters(level) { Timestamp = timestamp, SkipsMetadata = true };
+        var parameters = new RequestParameters(level) { Timestamp = timestamp, SkipsMetadata = true, Payload = payload };
         for (var isRetry = false; ; isRetry = true)
         {
             foreach (var text in statements.Select(static statement => statement.Text).Distinct().Where(text => isRetry || !_prepared.ContainsKey(text)))

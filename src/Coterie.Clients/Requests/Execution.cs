@@ -244,7 +244,14 @@ internal sealed class Execution
             PagingState = _pagingState is null ? default(ReadOnlyMemory<byte>?) : _pagingState,
             Timestamp = Request.IsRead ? null : _timestamp,
             Payload = !Topology.IsCoterie ? default
-                : new(_options.Replicas ?? 0, _options.ReportReplicas) { Id = _history?.Id, TraceParent = activity is { Recorded: true } ? activity.Id : null },
+                : new(_options.Replicas ?? 0, _options.ReportReplicas)
+                {
+                    Id = _history?.Id,
+                    TraceParent = activity is { Recorded: true } ? activity.Id : null,
+
+                    // The node would take an earlier timestamp that the caller chose for a slow clock.
+                    HasAnyTimestamp = _options.Timestamp is { } chosen && chosen < Time.Microseconds(),
+                },
         };
         var token = Request.Write(frame, parameters);
         if (Request.IsIncrement && _history?.Id is null && !MayBeApplied && Topology.IsCoterie && _options.SafeToRepeat != false

@@ -109,7 +109,13 @@ public sealed class ReplicaSet
     /// <summary>The number of replies required, from all replicas or from those in this node's data centre.</summary>
     /// <remarks>Uses this set's own replication factor, which may differ from the one a statement was compiled with.</remarks>
     public int Required(ReplicaRequirement requirement) =>
-        _sides.IsEmpty ? requirement.In(requirement.Scope == RequirementScope.LocalDatacenter ? _localFactor : _factor) : RequiredOfSides(requirement);
+        !_sides.IsEmpty ? RequiredOfSides(requirement)
+        : requirement.Share == ReplicaShare.MajorityOrOne ? requirement.In(PresentIn(requirement.Scope))
+        : requirement.In(requirement.Scope == RequirementScope.LocalDatacenter ? _localFactor : _factor);
+
+    /// <summary>The number of current replicas that count in this scope.</summary>
+    public int PresentIn(RequirementScope scope) =>
+        !_sides.IsEmpty ? _sides[0].PresentIn(scope) : scope == RequirementScope.LocalDatacenter ? LocalIndexes.Length : Count;
 
     /// <summary>The node's index in <see cref="Nodes"/>, or -1 if it is not a replica. A linear scan, since sets are small.</summary>
     public int IndexOf(NodeId node)

@@ -39,7 +39,7 @@ public sealed class CounterCoordinator(ClusterContext cluster) : IWriteCoordinat
         try
         {
             asking.Request.Clear();
-            new CountRequest(request.Requirement, request.IncrementId).Write(request.Mutation.Span, asking.Request);
+            new CountRequest(ForPeer(request.Requirement, replicas), request.IncrementId).Write(request.Mutation.Span, asking.Request);
             WriteOutcome? unavailable = null;
             foreach (var slot in ranked)
             {
@@ -86,6 +86,11 @@ public sealed class CounterCoordinator(ClusterContext cluster) : IWriteCoordinat
         WriteOutcome Outcome(RequestResult result, int failed = 0) =>
             new(new RequestOutcome(result, request.Requirement.Count, 0, failed, DataPresent: false), null);
     }
+
+    private static ReplicaRequirement ForPeer(ReplicaRequirement requirement, ReplicaSet replicas) =>
+        requirement.Share == ReplicaShare.MajorityOrOne
+            ? requirement.Exactly(requirement.In(replicas.PresentIn(requirement.Scope)))
+            : requirement;
 
     /// <summary>The live replicas, best first. A LOCAL level excludes remote replicas, which could not tell whether that level is met.</summary>
     private int[] Rank(ReplicaSet replicas, RequirementScope scope)

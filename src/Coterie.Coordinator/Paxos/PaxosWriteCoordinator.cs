@@ -8,6 +8,7 @@ using Coterie.Coordinator.Quorums;
 using Coterie.Coordinator.Reads;
 using Coterie.Coordinator.Writes;
 using Coterie.Model.Consistency;
+using Coterie.Model.Deletes;
 using Coterie.Model.Keys;
 using Coterie.Model.Mutations;
 using Coterie.Model.Reads;
@@ -411,9 +412,19 @@ public sealed class PaxosWriteCoordinator : IConditionalWriteCoordinator
             var stamped = new ArrayBufferWriter<byte>(mutation.Length + 64);
             var gap = _request.TimestampGap;
             var least = new WriteTimestamp(Math.Min(overwritten.Next().Microseconds, long.MaxValue - gap) + gap);
-            var now = new WriteTimestamp(_owner._cluster.Time.Microseconds());
-            MutationShift.Write(mutation.Span, NewestTimestamp.Later(now, least), _request.Table.Lists, stamped);
+            MutationShift.Write(mutation.Span, NewestTimestamp.Later(Now(), least), _request.Table.Lists, stamped);
             return stamped.WrittenMemory;
+        }
+
+        /// <summary>
+        /// The node's time, or the client's if that is a little behind, so that the client's next plain write is later. It stays above the
+        /// deletions that some replicas may have swept, which the rows that were read do not show.
+        /// </summary>
+        private WriteTimestamp Now()
+        {
+            var now = _owner._cluster.Time.Microseconds();
+            var earliest = now - (long)(DeletionRules.GraceMin / 2).TotalMicroseconds;
+            return new(_request.ClientTimestamp is { } client && client >= earliest ? Math.Min(client, now) : now);
         }
     }
 }

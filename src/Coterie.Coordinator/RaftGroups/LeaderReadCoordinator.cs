@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Coterie.Cluster;
 using Coterie.Cluster.Ring;
 using Coterie.Coordinator.Quorums;
 using Coterie.Coordinator.Reads;
@@ -7,12 +8,12 @@ using Coterie.Model.Consistency;
 namespace Coterie.Coordinator.RaftGroups;
 
 /// <summary>
-/// Coordinates reads of leader-based tables. At ONE and LOCAL_ONE any replica serves the read; it may be stale, but includes the writes
-/// made through this node. Other levels are linearizable: the Raft leader confirms its leadership, applies all earlier commits, and then
-/// serves the read.
+/// Coordinates reads of leader-based tables. At ONE any replica serves the read; it may be stale, but includes the writes made through
+/// this node. Other levels are linearizable: the Raft leader confirms its leadership, applies all earlier commits, and then serves the
+/// read. With fewer than three local copies, a read at LOCAL_ONE waits only briefly for the leader, and is otherwise served as at ONE.
 /// </summary>
 internal sealed class LeaderReadCoordinator(
-    LeaderRequests requests, GroupSurvey survey, OwnWrites own, ReadCoordinator reads, ReplicaMaps maps, TimeProvider time) : IReadCoordinator
+    LeaderRequests requests, GroupSurvey survey, OwnWrites own, ReadCoordinator reads, ClusterContext cluster) : IReadCoordinator
 {
     private const int BarriersAtOnce = 64;
 
@@ -68,17 +69,19 @@ internal sealed class LeaderReadCoordinator(
 
     private async Task<ReadOutcome> ReadAtLeadersAsync(ReadRequest request)
     {
-        var began = time.GetTimestamp();
+        var began = cluster.Time.GetTimestamp();
         while (true)
         {
-            var left = request.Timeout - time.GetElapsedTime(began);
+            var left = request.Timeout - cluster.Time.GetElapsedTime(began);
             var leaders = new Dictionary<GroupId, ReplicaSet>();
             foreach (var (members, barrier) in StartBarriers(request, left))
             {
                 var answer = await barrier;
                 if (answer.Result != RequestResult.Success)
                 {
-                    return new ReadOutcome(members.OutcomeOf(answer.Result, answer.Alive), [], Exhausted: false, null);
+                    return MayDoWithoutLeader(request, members)
+                        ? await ReadAsync(request with { AnyReplica = true, Requirement = request.Requirement.Exactly(1) })
+                        : new ReadOutcome(members.OutcomeOf(answer.Result, answer.Alive), [], Exhausted: false, null);
                 }
 
                 leaders[members.Group] = _alone.GetOrAdd(answer.Leader, static node => new ReplicaSet([node], [""], ""));
@@ -93,7 +96,7 @@ internal sealed class LeaderReadCoordinator(
                 return outcome.Report is { } report ? outcome with { Report = GroupSurvey.AsLeaderRead(report) } : outcome;
             }
 
-            if (time.GetElapsedTime(began) >= request.Timeout)
+            if (cluster.Time.GetElapsedTime(began) >= request.Timeout)
             {
                 return outcome with { Outcome = outcome.Outcome with { Result = RequestResult.Timeout } };
             }
@@ -105,17 +108,25 @@ internal sealed class LeaderReadCoordinator(
     {
         foreach (var some in MembersOf(request).Chunk(BarriersAtOnce))
         {
-            foreach (var started in Array.ConvertAll(some, members => (members, requests.BarrierAsync(members, timeout))))
+            foreach (var started in Array.ConvertAll(some, members => (members, requests.BarrierAsync(members, WaitFor(members)))))
             {
                 yield return started;
             }
         }
+
+        // A barrier takes a round trip to the leader, and one from there to a majority.
+        TimeSpan WaitFor(ReplicaSet members) => MayDoWithoutLeader(request, members)
+            ? cluster.Distances.Wait(TwoCopies.ReadWait(timeout), trips: 2, members.Nodes.AsSpan())
+            : timeout;
     }
+
+    private static bool MayDoWithoutLeader(in ReadRequest request, ReplicaSet members) =>
+        request.Requirement.Share == ReplicaShare.MajorityOrOne && members.PresentIn(request.Requirement.Scope) < 3;
 
     /// <summary>The members of each Raft group that the read may touch.</summary>
     private IEnumerable<ReplicaSet> MembersOf(ReadRequest request)
     {
-        var map = maps.For(request.Keyspace.Name);
+        var map = cluster.Maps.For(request.Keyspace.Name);
         if (request.Command.PartitionKey is not null)
         {
             return map is null ? [] : [map.Lookup(request.Command.Token)];

@@ -17,7 +17,7 @@ public sealed class RaftCoordinators
         Members = new MemberCatchUp(survey, requests, cluster.Liveness, cluster.Time);
         var own = new OwnWrites(Members, cluster);
         All = new Coordinators(
-            new LeaderReadCoordinator(requests, survey, own, reads, cluster.Maps, cluster.Time),
+            new LeaderReadCoordinator(requests, survey, own, reads, cluster),
             new LeaderWriteCoordinator(cluster, requests, own, Members, counters),
             new ConditionalWriteCoordinator(cluster, requests, own, queues, counters));
     }

@@ -1,9 +1,11 @@
 using System.Runtime.CompilerServices;
 using Coterie.Cluster;
 using Coterie.Cluster.Ring;
+using Coterie.Coordinator.Quorums;
 using Coterie.Coordinator.Reads.Repair;
 using Coterie.Coordinator.Reads.Rounds;
 using Coterie.Coordinator.Reads.Rows;
+using Coterie.Model.Consistency;
 using Coterie.Model.Metadata;
 using Coterie.Model.Reads;
 using Coterie.Model.Schema;
@@ -49,12 +51,14 @@ public sealed class ReadCoordinator : IReadCoordinator, IAsyncDisposable
         _rounds.Dispose();
     }
 
-    public ValueTask<ReadOutcome> ReadAsync(ReadRequest request) => ReadFromAsync(request, null);
+    public ValueTask<ReadOutcome> ReadAsync(ReadRequest request) =>
+        AwaitsTwoCopies(request) ? ReadTwoCopiesAsync(request) : ReadFromAsync(request, null);
 
     public async ValueTask<ReadOutcome?[]> TryReadManyAsync(ReadRequest request, IReadOnlyList<ReadCommand> commands)
     {
         var metadata = _cluster.Metadata.Current;
         if (request.WantReport || request.Table.Options.ReadRepair == ReadRepair.Async
+            || AwaitsTwoCopies(request)
             || Unanswered >= _options.ReadsInFlightMax || _cluster.Maps.For(request.Keyspace.Name) is not { } map)
         {
             return [];
@@ -75,6 +79,18 @@ public sealed class ReadCoordinator : IReadCoordinator, IAsyncDisposable
     /// <summary>Reads from some of the replicas only.</summary>
     /// <param name="choose">Selects which of a range's replicas to query; null for all.</param>
     internal ValueTask<ReadOutcome> ReadFromAsync(ReadRequest request, Func<ReplicaSet, ReplicaSet>? choose) => ReadAsync(request, choose, isRepeated: false);
+
+    private bool AwaitsTwoCopies(in ReadRequest request) =>
+        request.Requirement.Share == ReplicaShare.MajorityOrOne && _cluster.Maps.For(request.Keyspace.Name) is { } map
+        && TwoCopies.AreAwaited(map.Lookup(request.Command.Token), request.Requirement, _cluster.Liveness);
+
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    private async ValueTask<ReadOutcome> ReadTwoCopiesAsync(ReadRequest request)
+    {
+        var wait = TwoCopies.ReadWait(request.Timeout);
+        var both = await ReadFromAsync(request with { Requirement = request.Requirement.Exactly(2), Timeout = wait }, null);
+        return both.Outcome.IsSuccess ? both : await ReadFromAsync(request with { Timeout = request.Timeout - wait }, null);
+    }
 
     private ValueTask<ReadOutcome> ReadAsync(in ReadRequest request, Func<ReplicaSet, ReplicaSet>? choose, bool isRepeated)
     {

@@ -33,6 +33,9 @@ public readonly record struct ConditionalRequest(
     /// <summary>In a leaderless keyspace, whether the mutation keeps its own timestamps instead of having them shifted.</summary>
     public bool KeepsTimestamps { get; init; }
 
+    /// <summary>In a leaderless keyspace, the timestamp that the client's driver would give a plain write now; null if none.</summary>
+    public long? ClientTimestamp { get; init; }
+
     /// <summary>In a leaderless keyspace, how many timestamps stay unused above those that the mutation overwrites.</summary>
     public int TimestampGap { get; init; }
 

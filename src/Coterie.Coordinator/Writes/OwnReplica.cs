@@ -47,7 +47,7 @@ internal sealed class OwnReplica : IDisposable
         }
     }
 
-    /// <summary>Starts the timeout for a write that is waiting only for the local replica.</summary>
+    /// <summary>Starts the timeout for a write that is waiting only for the local replica, or for the second of two.</summary>
     /// <returns>The start time, which is passed back to the write on expiry to identify this wait.</returns>
     public long Await(WriteOperation write)
     {
@@ -72,7 +72,7 @@ internal sealed class OwnReplica : IDisposable
     {
         while (TryTake(out var write, out var since))
         {
-            if (write.OwnReplicaIsLate(since))
+            if (write.StopWaiting(since))
             {
                 _isLate = true;
             }

@@ -13,7 +13,7 @@ namespace Coterie.Coordinator.Writes;
 /// A write is decided once. It succeeds when enough replicas have acknowledged, and fails when failures alone make that impossible. It
 /// times out when too few can still reply, since a silent replica may have applied it.
 /// Success also waits until the local replica has replied or is late (<see cref="OwnReplica"/>). If that replica is required, the wait is
-/// not cut short, and its failure fails the write.
+/// not cut short, and its failure fails the write. The same brief wait applies to the second of <see cref="TwoCopies"/>.
 /// At ANY, a durable hint counts as an acknowledgement, and each failed replica may produce one. So the write fails only after the sending
 /// has ended and no reply or hint is outstanding.
 /// </remarks>
@@ -24,6 +24,7 @@ internal sealed class WriteCore
     private int _hintsSent;
     private int _inFlight;
     private int _own;
+    private int _repliesWanted;
     private bool _ownIsPending;
     private bool _needsOwn;
     private bool _hasMoved;
@@ -36,16 +37,21 @@ internal sealed class WriteCore
     /// <summary>Whether a durable hint would still make this write succeed (at ANY).</summary>
     public bool WantsHints => HintSuffices && !IsDecided;
 
-    /// <summary>Whether enough replicas have acknowledged, and the write is waiting only for the local one.</summary>
-    public bool WaitsForOwn => !IsDecided && _ownIsPending && !_needsOwn && _tally.IsMet;
+    /// <summary>Whether enough replicas have acknowledged, and the write is waiting for one that it can do without.</summary>
+    public bool WaitsBriefly => !IsDecided && (_repliesWanted > 0 || WaitsForOwn) && _tally.IsMet;
+
+    public bool WaitsForOwn => _ownIsPending && !_needsOwn;
 
     private bool HintSuffices { get; set; }
 
     /// <param name="own">The local replica's slot; -1 if there is none or the write does not wait for it.</param>
     /// <param name="needsOwn">Whether the local replica must acknowledge.</param>
     /// <returns>False if too few replicas are alive, in which case nothing may be sent.</returns>
-    public bool Begin(ReplicaSet replicas, ReplicaRequirement requirement, ReadOnlySpan<bool> alive, int own = -1, bool needsOwn = false)
+    public bool Begin(
+        ReplicaSet replicas, ReplicaRequirement requirement, ReadOnlySpan<bool> alive, int own = -1, bool needsOwn = false,
+        bool awaitsTwo = false)
     {
+        _repliesWanted = awaitsTwo ? 2 : 0;
         _own = own;
         _needsOwn = needsOwn;
         _ownIsPending = own >= 0 && alive[own];
@@ -87,15 +93,17 @@ internal sealed class WriteCore
 
         _inFlight--;
         _ownIsPending &= slot != _own;
+        _repliesWanted -= _tally.Counts(slot) ? 1 : 0;
         return _needsOwn && slot == _own && status != ReplyStatus.Ok && !IsDecided
             ? Decide(status is ReplyStatus.Timeout or ReplyStatus.Unreachable or ReplyStatus.Lost ? RequestResult.Timeout : RequestResult.Failure)
             : Decide();
     }
 
-    /// <summary>Stops waiting for the local replica. Returns true if that decides the write.</summary>
-    public bool OwnIsLate()
+    /// <summary>Ends the brief wait. Returns true if that decides the write.</summary>
+    public bool StopWaiting()
     {
-        _ownIsPending = false;
+        _ownIsPending &= _needsOwn;
+        _repliesWanted = 0;
         return Decide();
     }
 
@@ -129,7 +137,7 @@ internal sealed class WriteCore
 
         if (_tally.IsMet)
         {
-            return !_ownIsPending && Decide(RequestResult.Success);
+            return !_ownIsPending && _repliesWanted <= 0 && Decide(RequestResult.Success);
         }
 
         if (HintSuffices)

@@ -3,6 +3,7 @@ using Coterie.Cluster.Consensus.Partitions;
 using Coterie.Cluster.Ring;
 using Coterie.Cluster.Transport;
 using Coterie.Coordinator.Hints;
+using Coterie.Coordinator.Quorums;
 using Coterie.Model.Messages;
 using Coterie.Model.Pooling;
 using Coterie.Model.Reads;
@@ -34,7 +35,7 @@ internal sealed class WriteOperation : IReplySink, IHintSink, IValueTaskSource<W
     private ReadOnlyMemory<byte> _mutation;
     private int _outstanding;
     private int _references;
-    private long _awaitsOwnSince;
+    private long _waitsSince;
     private WriteTimestamp? _newerStamp;
     private bool _isFloorAhead;
     private bool _leavesNoHints;
@@ -47,7 +48,8 @@ internal sealed class WriteOperation : IReplySink, IHintSink, IValueTaskSource<W
         _replicas = replicas;
         var alive = SnapshotLiveness(replicas);
         var own = request.NeedsOwn ? _owner.Own.IndexIn(replicas) : _owner.Own.SlotIn(replicas);
-        if (!_core.Begin(replicas, request.Requirement, alive, own, request.NeedsOwn && own >= 0))
+        var awaitsTwo = TwoCopies.AreAwaited(replicas, request.Requirement, _owner.Liveness);
+        if (!_core.Begin(replicas, request.Requirement, alive, own, request.NeedsOwn && own >= 0, awaitsTwo))
         {
             var refusal = _owner.HasMovedSince(placed) ? _core.Outcome with { Result = RequestResult.Moved } : _core.Outcome;
             var outcome = new WriteOutcome(refusal, request.WantReport ? WriteReportBuilder.NotAsked(replicas, _core.Outcome.Required) : null);
@@ -120,9 +122,9 @@ internal sealed class WriteOperation : IReplySink, IHintSink, IValueTaskSource<W
             {
                 outcome = Decided();
             }
-            else if (_awaitsOwnSince == 0 && _core.WaitsForOwn)
+            else if (_waitsSince == 0 && _core.WaitsBriefly)
             {
-                _awaitsOwnSince = _owner.Own.Await(this);
+                _waitsSince = _owner.Own.Await(this);
             }
         }
 
@@ -136,15 +138,17 @@ internal sealed class WriteOperation : IReplySink, IHintSink, IValueTaskSource<W
     }
 
     /// <summary>
-    /// Ends the wait for the local replica that began at the given time. Returns false if that write has already completed; the operation
-    /// may have been reused since.
+    /// Ends the brief wait that began at the given time. Returns true if the local replica is late, and false otherwise or if that write
+    /// has already completed; the operation may have been reused since.
     /// </summary>
-    public bool OwnReplicaIsLate(long since)
+    public bool StopWaiting(long since)
     {
         WriteOutcome outcome;
+        bool isOwnLate;
         using (_lock.Enter())
         {
-            if (_awaitsOwnSince != since || !_core.OwnIsLate())
+            isOwnLate = _core.WaitsForOwn;
+            if (_waitsSince != since || !_core.StopWaiting())
             {
                 return false;
             }
@@ -153,7 +157,7 @@ internal sealed class WriteOperation : IReplySink, IHintSink, IValueTaskSource<W
         }
 
         Answer(decided: true, outcome);
-        return true;
+        return isOwnLate;
     }
 
     /// <summary>Handles the result of storing a hint for a write at ANY.</summary>
@@ -262,7 +266,7 @@ internal sealed class WriteOperation : IReplySink, IHintSink, IValueTaskSource<W
     /// <summary>Builds the outcome, and copies the mutation if needed before the caller reuses its buffer. Called under the lock.</summary>
     private WriteOutcome Decided()
     {
-        _awaitsOwnSince = 0;
+        _waitsSince = 0;
         if (_outstanding > 0 && _owner.TryReserveBytes(_mutation.Length))
         {
             _copy.Write(_mutation.Span);

@@ -14,15 +14,10 @@ internal readonly struct CellStamp(WriteTimestamp timestamp, CreationTime create
     /// <summary>The time used to decide whether existing elements have expired.</summary>
     public long NowSeconds { get; init; } = created.Milliseconds / 1000;
 
-    public bool IsConditional { get; init; }
-
     /// <summary>The creation time in tombstones. In a table that sweeps early it is postdated, so that they are kept longer.</summary>
     public CreationTime TombstoneDate { get; init; } = created;
 
     public Deletion Deletion => new(Timestamp, TombstoneDate);
-
-    /// <summary>A partition or range deletion. In a conditional write, it does not cover cells written by the same batch, as in Cassandra.</summary>
-    public Deletion RangeDeletion => IsConditional ? DeletionBefore : Deletion;
 
     /// <summary>A deletion one microsecond earlier, as in Cassandra: it covers older data, but not this statement's writes.</summary>
     public Deletion DeletionBefore => new(new WriteTimestamp(Timestamp.Microseconds - 1), TombstoneDate);

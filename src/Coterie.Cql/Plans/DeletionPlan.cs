@@ -38,7 +38,7 @@ internal sealed class DeletionPlan : KeyedPlan
 
         if (Deleted.IsEmpty)
         {
-            Append(mutations, partitionKey, EntryKey.Header, cells, hasRanges: false, cells.RangeDeletion);
+            Append(mutations, partitionKey, EntryKey.Header, cells, hasRanges: false, cells.Deletion);
         }
         else if (FindsSpellings && Deleted.EndsInSpelling)
         {
@@ -89,7 +89,7 @@ internal sealed class DeletionPlan : KeyedPlan
         {
             entryKey.ResetWrittenCount();
             EntryKey.WriteRangeTombstone(slice.Start.Span, slice.End.Span, entryKey);
-            Append(mutations, partitionKey, entryKey.WrittenSpan, cells, hasRanges: false, cells.RangeDeletion);
+            Append(mutations, partitionKey, entryKey.WrittenSpan, cells, hasRanges: false, cells.Deletion);
         }
     }
 

@@ -38,6 +38,13 @@ internal abstract class KeyedPlan : ModificationPlan
         CheckCount(values);
         var context = new TermContext(values);
         var cells = Stamps.Evaluate(context, Table.IsAddWins ? stamp with { Timestamp = AddWinsTimestamp } : stamp);
+        var isGiven = stamp.IsGiven || (!stamp.IsConditional && GivesTimestamp(values));
+        if (stamp.IsLimited && TimestampLimits.Refusal(cells.Timestamp, isGiven, stamp.Created) is { } refusal)
+        {
+            throw new CqlInvalidException(refusal);
+        }
+
+        mutations.BeginStatement(isGiven || Table.IsAddWins ? null : stamp.Timestamp);
         var next = 0;
         if (Partitions.IsSingle)
         {

@@ -26,6 +26,8 @@ public sealed class MutationSet(Action<long> charge)
 
     private readonly List<PartitionMutation> _mutations = [];
     private readonly Dictionary<(StorageId, Token), int> _byPartition = [];
+    private int _statements;
+    private WriteTimestamp? _shared;
 
     public int Count { get; private set; }
 
@@ -81,8 +83,11 @@ public sealed class MutationSet(Action<long> charge)
             found = Begin(plan.Table, token, partitionKey, created, isIncrement, plan.NextMark());
         }
 
-        _mutations[found].Add(entryKey, row);
+        _mutations[found].Add(entryKey, row, _shared is null || isIncrement ? StatementOrder.Exempt : _statements, _shared ?? default);
     }
+
+    /// <param name="shared">The batch's timestamp; null if the statement has its own, which then decides instead of its position.</param>
+    internal void BeginStatement(WriteTimestamp? shared) => (_statements, _shared) = (_statements + 1, shared);
 
     /// <summary>Records a statement's timestamp. Must be called before the statement's entries are added.</summary>
     public void RecordTimestamp(in StampContext stamp) => ClockStamp = stamp.IsOfClock && (Count == 0 || ClockStamp is not null) ? stamp.Timestamp : null;
@@ -101,7 +106,7 @@ public sealed class MutationSet(Action<long> charge)
             }
         }
 
-        (Count, Bytes) = (0, 0);
+        (Count, Bytes, _statements) = (0, 0, 0);
         ClockStamp = null;
         NextElement = 0;
         _byPartition.Clear();

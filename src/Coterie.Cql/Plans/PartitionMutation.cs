@@ -14,6 +14,7 @@ internal sealed class PartitionMutation
 
     private readonly ArrayBufferWriter<byte> _encoded = new(512);
     private readonly ArrayBufferWriter<byte> _partitionKey = new(64);
+    private readonly StatementOrder _order = new();
     private TableSchema? _table;
     private int _entries;
     private bool _finished;
@@ -34,13 +35,15 @@ internal sealed class PartitionMutation
         Token = token;
         _entries = 0;
         _finished = false;
+        _order.Clear();
         _partitionKey.ResetWrittenCount();
         _partitionKey.Write(partitionKey);
         _encoded.ResetWrittenCount();
         _ = new MutationWriter(_encoded, table.StorageId, token, created, partitionKey, mark);
     }
 
-    public void Add(ReadOnlySpan<byte> entryKey, ReadOnlySpan<byte> row)
+    /// <param name="statement">The number of the entry's statement in its batch, or <see cref="StatementOrder.Exempt"/>.</param>
+    public void Add(ReadOnlySpan<byte> entryKey, ReadOnlySpan<byte> row, int statement, WriteTimestamp timestamp)
     {
         Check.Request(!_finished);
         if (row.Length > Limits.RowBytesMax)
@@ -60,6 +63,7 @@ internal sealed class PartitionMutation
         }
 
         MutationWriter.Resume(_encoded).Entry(entryKey, row);
+        _order.Add(statement, timestamp);
     }
 
     public ReadOnlyMemory<byte> Encoded()
@@ -68,6 +72,10 @@ internal sealed class PartitionMutation
         {
             MutationWriter.Resume(_encoded).Finish();
             _finished = true;
+            if (_order.Matters(_encoded.WrittenSpan))
+            {
+                PutInOrder();
+            }
         }
 
         return _encoded.WrittenMemory;
@@ -87,5 +95,19 @@ internal sealed class PartitionMutation
     {
         _table = null;
         return _encoded.Capacity <= bytesMax;
+    }
+
+    private void PutInOrder()
+    {
+        var unordered = _encoded.WrittenSpan.ToArray();
+        _encoded.ResetWrittenCount();
+        try
+        {
+            _order.Apply(unordered, _encoded);
+        }
+        catch (MalformedDataException e)
+        {
+            throw new CqlInvalidException($"The batch writes too much to one row. {e.Message}");
+        }
     }
 }

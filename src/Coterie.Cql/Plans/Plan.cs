@@ -51,6 +51,12 @@ public readonly record struct StampContext(WriteTimestamp Timestamp, CreationTim
     /// <summary>The client's own time, from which TTLs are counted; null to use the mutation's creation time.</summary>
     public int? NowSeconds { get; init; }
 
+    /// <summary>True if the timestamp is that of the batch's USING TIMESTAMP.</summary>
+    public bool IsGiven { get; init; }
+
+    /// <summary>True if the client chose the timestamp, and it must be within <see cref="TimestampLimits"/>.</summary>
+    public bool IsLimited { get; init; }
+
     /// <summary>True in a conditional write, whose single timestamp the leader or proposer assigns.</summary>
     public bool IsConditional { get; init; }
 }
@@ -92,7 +98,8 @@ public abstract class SelectPlan : Plan
     /// The read commands in result order: one per partition of an IN, or one for a token range. They carry the statement's limits, which
     /// the server lowers to the page size.
     /// </summary>
-    public abstract IReadOnlyList<ReadCommand> Reads(BoundValues values, long nowSeconds);
+    /// <param name="mergesReplicas">Whether a row may be put together from the cells of several replicas.</param>
+    public abstract IReadOnlyList<ReadCommand> Reads(BoundValues values, long nowSeconds, bool mergesReplicas = false);
 
     /// <summary>The statement's LIMIT; <see cref="int.MaxValue"/> if it has none.</summary>
     public abstract int Limit(BoundValues values);
@@ -173,6 +180,9 @@ public sealed class SchemaPlan : Plan
 
     /// <summary>The user-defined type that is changed; null if the change is not to a type.</summary>
     public string? Type { get; init; }
+
+    /// <summary>Whether the change is wanted although a region may miss it, and lose the writes that it accepts meanwhile.</summary>
+    public bool IgnoresAbsentNodes { get; internal set; }
 
     /// <summary>Sent to the client if the change succeeds.</summary>
     public string? Warning { get; init; }

@@ -1,4 +1,5 @@
 using Coterie.Model.Reads;
+using Coterie.Model.Schema;
 using Coterie.Model.Types;
 
 namespace Coterie.Cql.Plans;
@@ -37,6 +38,20 @@ internal sealed class RowFilters
         {
             Suffice = false;
         }
+    }
+
+    /// <summary>
+    /// Keeps the filters on the key, and the most promising one on a cell. Two matching cells may be on different replicas, of which none
+    /// would send the row if it had to match both.
+    /// </summary>
+    public void KeepOneOfCells(TableSchema table)
+    {
+        var others = _tests.Where(static test => test.Kind == ColumnKind.Regular)
+            .OrderByDescending(test => table.Indexes.Values.Any(index => test.IsAnsweredBy(table.Column(index.Column)!, index.Target)))
+            .ThenByDescending(static test => test.Ranges is [{ IsSingle: true }])
+            .Skip(1).ToList();
+        others.ForEach(test => _tests.Remove(test));
+        Suffice &= others.Count == 0;
     }
 
     private void Narrow(int at, RowFilter by, CqlType type)

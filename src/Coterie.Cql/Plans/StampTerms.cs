@@ -34,7 +34,6 @@ internal sealed class StampTerms(BoundTerm? timestamp, BoundTerm? timeToLive, Ta
         var given = Timestamp(timestamp, context);
         return new CellStamp(stamp.IsConditional ? stamp.Timestamp : given ?? stamp.Timestamp, stamp.Created, seconds, ExpiresAt(seconds, stamp))
         {
-            IsConditional = stamp.IsConditional,
             TombstoneDate = DeletionRules.TombstoneDate(table, stamp.Created, isInsert ? seconds : 0),
             NowSeconds = stamp.NowSeconds ?? (stamp.Created.Milliseconds / 1000),
         };

@@ -53,14 +53,14 @@ internal sealed class TableSelectPlan : SelectPlan
 
     private bool WithStatic => Projection.NeedsStatic || (StaticAlone && !Table.Statics.IsEmpty);
 
-    public override IReadOnlyList<ReadCommand> Reads(BoundValues values, long nowSeconds)
+    public override IReadOnlyList<ReadCommand> Reads(BoundValues values, long nowSeconds, bool mergesReplicas = false)
     {
         CheckCount(values);
         var context = new TermContext(values);
         var limit = IsAggregate || !Filters.IsEmpty ? int.MaxValue : Evaluate(LimitTerm, context);
         if (Partitions is null)
         {
-            return ReadTokens(context, nowSeconds, limit);
+            return ReadTokens(context, nowSeconds, limit, mergesReplicas);
         }
 
         if (Tokens.IsAll && Partitions.IsSingle && Rows is { IsSingleRow: true, HasSpellings: false })
@@ -152,7 +152,7 @@ internal sealed class TableSelectPlan : SelectPlan
         return [buffer.WrittenSpan.ToArray()];
     }
 
-    private List<ReadCommand> ReadTokens(in TermContext context, long nowSeconds, int limit)
+    private List<ReadCommand> ReadTokens(in TermContext context, long nowSeconds, int limit, bool mergesReplicas)
     {
         if (!Tokens.TryEvaluate(context, out var start, out var end))
         {
@@ -171,6 +171,12 @@ internal sealed class TableSelectPlan : SelectPlan
         if (tests.AreContradictory)
         {
             return [];
+        }
+
+        // A row of an add-wins table is written once, so a replica has all of its cells or none.
+        if (mergesReplicas && !Table.IsAddWins)
+        {
+            tests.KeepOneOfCells(Table);
         }
 
         var suffices = tests.Tests.Count > 0 && tests.Suffice;

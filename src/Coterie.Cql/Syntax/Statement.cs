@@ -3,7 +3,11 @@ using Coterie.Cql.Plans;
 
 namespace Coterie.Cql.Syntax;
 
-internal abstract record Statement;
+internal abstract record Statement
+{
+    /// <summary>Whether a TRUNCATE or a CREATE TABLE ends with IGNORING ABSENT NODES.</summary>
+    public bool IgnoresAbsentNodes { get; init; }
+}
 
 /// <summary>A table's name, with its keyspace if that was given.</summary>
 internal sealed record TableName(string? Keyspace, string Name);

@@ -15,6 +15,13 @@ internal static class StatementParser
 
         var cursor = new Cursor(text);
         var statement = ParseStatement(cursor);
+        if (statement is TruncateStatement or CreateTableStatement && cursor.TryTakeKeyword("ignoring"))
+        {
+            cursor.ExpectKeyword("absent");
+            cursor.ExpectKeyword("nodes");
+            statement = statement with { IgnoresAbsentNodes = true };
+        }
+
         while (cursor.TryTakeSymbol(";"))
         {
         }

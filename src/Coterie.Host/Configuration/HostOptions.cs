@@ -172,6 +172,12 @@ public sealed record HostOptions
     /// <summary>Reads and writes that take longer than this are counted and logged; 0 disables that.</summary>
     public TimeSpan SlowAfter { get; init; }
 
+    /// <summary>Whether LOCAL_ONE means one replica. Otherwise it is served as LOCAL_QUORUM, since drivers send it by default.</summary>
+    public bool IsLocalOneLiteral { get; init; }
+
+    /// <summary>Whether writes are accepted however far their timestamps are from this node's time.</summary>
+    public bool AllowsAnyTimestamp { get; init; }
+
     /// <summary>The file from which the operating system's boot id is read.</summary>
     public string BootIdFile { get; init; } = "/proc/sys/kernel/random/boot_id";
 

@@ -130,6 +130,8 @@ public static class HostOptionsReader
         var drain = settings.Length("Timeouts:Drain", TimeSpan.FromSeconds(12), TimeSpan.Zero, TimeSpan.FromMinutes(10));
         var neighbours = settings.Number("Storage:NodesOnMachine", 1, 1, NodesOnMachineMax);
         var onDisk = settings.Number("Storage:NodesOnDisk", 1, 1, NodesOnMachineMax);
+        var isLocalOneLiteral = settings.Boolean("Cql:LiteralLocalOne", false);
+        var allowsAnyTimestamp = settings.Boolean("Cql:AllowAnyTimestamp", false);
         var slow = settings.Length("Cql:SlowAfter", TimeSpan.FromMilliseconds(500), TimeSpan.Zero, TimeSpan.FromMinutes(10));
         var blockCache = settings.Bytes("Storage:BlockCache", CacheSizes.BlockCache(neighbours), 1L << 20, 1L << 40);
         var rowCache = settings.Bytes("Storage:RowCache", CacheSizes.RowCache(neighbours), 0, 1L << 40);
@@ -237,6 +239,8 @@ public static class HostOptionsReader
             RangeTimeout = range,
             DrainTimeout = drain,
             SlowAfter = slow,
+            IsLocalOneLiteral = isLocalOneLiteral,
+            AllowsAnyTimestamp = allowsAnyTimestamp,
             BlockCacheBytes = blockCache,
             RowCacheBytes = rowCache,
             Cores = Math.Max(1, Environment.ProcessorCount / neighbours),

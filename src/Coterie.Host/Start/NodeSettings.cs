@@ -34,6 +34,8 @@ internal static class NodeSettings
         Listener = new ListenerOptions { DrainTimeout = options.DrainTimeout, ConnectionsMax = descriptors.CqlConnections },
         Writer = new StorageWriterOptions { Sync = options.Sync, SyncInterval = options.SyncInterval },
         SlowAfter = options.SlowAfter,
+        IsLocalOneLiteral = options.IsLocalOneLiteral,
+        AllowsAnyTimestamp = options.AllowsAnyTimestamp,
         RowCacheBytes = options.RowCacheBytes,
         Hints = options.Hints,
         Drops = options.Drops,

@@ -6,6 +6,9 @@ public static class ReplicaCounts
     /// <summary>The size of a majority: ⌊n/2⌋ + 1. Any two majorities share a replica.</summary>
     public static int Majority(int replicas) => (replicas / 2) + 1;
 
+    /// <summary>A majority, except that one of two suffices. So the level that drivers send by default survives the loss of a node.</summary>
+    public static int MajorityOrOne(int replicas) => replicas > 2 ? Majority(replicas) : 1;
+
     /// <param name="replicasByDatacenter">The keyspace's replication factor in each data centre.</param>
     /// <param name="localDatacenter">The coordinator's data centre.</param>
     /// <exception cref="ArgumentException">The level is SERIAL or LOCAL_SERIAL, which callers must handle first.</exception>
@@ -17,7 +20,7 @@ public static class ReplicaCounts
         ConsistencyLevel.Three => new(RequirementScope.Anywhere, 3),
         ConsistencyLevel.Quorum => new(RequirementScope.Anywhere, Majority(Total(replicasByDatacenter))),
         ConsistencyLevel.All => new(RequirementScope.Anywhere, Total(replicasByDatacenter)),
-        ConsistencyLevel.LocalOne => new(RequirementScope.LocalDatacenter, 1),
+        ConsistencyLevel.LocalOne => new(RequirementScope.LocalDatacenter, MajorityOrOne(In(replicasByDatacenter, localDatacenter))),
         ConsistencyLevel.LocalQuorum => new(RequirementScope.LocalDatacenter, Majority(In(replicasByDatacenter, localDatacenter))),
         ConsistencyLevel.EachQuorum => new(RequirementScope.EachDatacenter, SumOfMajorities(replicasByDatacenter)),
         _ => throw new ArgumentException($"{level} does not name a number of replicas.", nameof(level)),

@@ -16,8 +16,12 @@ public readonly record struct ReplicaRequirement(RequirementScope Scope, int Cou
     {
         ReplicaShare.Majority => ReplicaCounts.Majority(replicas),
         ReplicaShare.All => replicas,
+        ReplicaShare.MajorityOrOne => ReplicaCounts.MajorityOrOne(replicas),
         _ => Count,
     };
+
+    /// <summary>Requires a fixed number of the same replicas.</summary>
+    public ReplicaRequirement Exactly(int count) => this with { Count = count, Share = ReplicaShare.Count };
 }
 
 /// <summary>How a requirement scales with the replication factor.</summary>
@@ -29,6 +33,11 @@ public enum ReplicaShare : byte
     Majority = 1,
 
     All = 2,
+
+    /// <summary>
+    /// LOCAL_ONE: a majority of the replicas that exist. Of two, one suffices, after a brief wait for both. It is never sent to a peer.
+    /// </summary>
+    MajorityOrOne = 3,
 }
 
 public enum RequirementScope : byte

@@ -70,6 +70,17 @@ public sealed record RowFilter(ColumnKind Kind, ushort Column, TestedPart Part, 
     public bool RestrictsSameValue(RowFilter other) => Kind == other.Kind && Column == other.Column && Part == other.Part
         && (Part == TestedPart.Value || (Part == TestedPart.Entry && Key.Span.SequenceEqual(other.Key.Span)));
 
+    /// <summary>Whether an index on this part of the column finds every row that passes the filter.</summary>
+    public bool IsAnsweredBy(ColumnSchema column, IndexTarget target) => Kind == column.Kind
+        && Column == (column.IsKey ? column.Position : column.Id.Value)
+        && Part switch
+        {
+            TestedPart.Key => target == IndexTarget.Keys,
+            TestedPart.Entry => target == IndexTarget.Entries,
+            TestedPart.Element => target == IndexTarget.Values && column.Type is CollectionType,
+            _ => column.Type is not CollectionType || target == IndexTarget.Full,
+        };
+
     /// <summary>Writes kind, column (2 bytes), part, key (block), count (varint), then each range's flags and bounds (blocks).</summary>
     public void Write(IBufferWriter<byte> destination)
     {

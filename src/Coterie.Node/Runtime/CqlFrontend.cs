@@ -36,7 +36,10 @@ internal sealed class CqlFrontend : IAsyncDisposable
                 node.CreateLogger<Logins>())
             : null;
         Shares = new RoleLimiters(cluster.Metadata, node.Time, node.CreateLogger<RoleLimiters>());
-        var compiler = new StatementCompiler(cluster.Metadata, systemTables, node.Parts.Ids, node.Options.Datacenter);
+        var compiler = new StatementCompiler(cluster.Metadata, systemTables, node.Parts.Ids, node.Options.Datacenter)
+        {
+            IsLocalOneLiteral = node.Options.IsLocalOneLiteral,
+        };
         _saver = new PreparedStatementSaver(Prepared, node.State.SetPreparedStatementsAsync, node.Time);
         Prepared.Load(SavedStatement.Decode(node.State.PreparedStatements()), compiler);
         Prepared.Changed = _saver.NoteChange;
@@ -51,6 +54,7 @@ internal sealed class CqlFrontend : IAsyncDisposable
             Access = new AccessServices(new AccessControl(cluster.Metadata), Shares, Logins, node.Parts.Passwords, node.Parts.Audit),
             Pace = new DiskPace(node.Writer.Pace!.TimeFor, () => node.Writer.Counts.QueuedBytes, node.Options.Timeouts.Write, node.Time),
             Clock = clock,
+            AllowsAnyTimestamp = node.Options.AllowsAnyTimestamp,
             ExpiryTime = node.Parts.ExpiryTime,
             LocalDatacenter = node.Options.Datacenter,
             Timeouts = node.Options.Timeouts,

@@ -51,15 +51,7 @@ internal sealed class IndexedColumn
     public bool IsKept => Column.Kind != ColumnKind.Static && _value!.Type.AllowedInKey && _key?.Type.AllowedInKey != false;
 
     /// <summary>Whether the index finds every row that passes the filter.</summary>
-    public bool Answers(RowFilter test) => test.Kind == Column.Kind
-        && test.Column == (Column.IsKey ? Column.Position : Column.Id.Value)
-        && test.Part switch
-        {
-            TestedPart.Key => Target == IndexTarget.Keys,
-            TestedPart.Entry => Target == IndexTarget.Entries,
-            TestedPart.Element => Target == IndexTarget.Values && IsOfElements,
-            _ => !IsOfElements,
-        };
+    public bool Answers(RowFilter test) => test.IsAnsweredBy(Column, Target);
 
     /// <exception cref="MalformedDataException">
     /// The key or value is invalid for its type. Range ends need not be valid: a text prefix's upper bound is not text.

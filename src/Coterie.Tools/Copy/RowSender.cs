@@ -27,7 +27,7 @@ internal sealed class RowSender(IRowWriter writer, ImportOptions options, CopyTa
     private readonly int _batchRows =
         (int)Math.Clamp(Math.Min(options.InFlightMax, options.RowsPerSecond ?? long.MaxValue) / BatchesInFlight, 1, BatchRowsMax);
     private readonly RowRate _rate = new(options.RowsPerSecond, time);
-    private long _timestamp = (time.GetUtcNow() - DateTimeOffset.UnixEpoch).Ticks / TimeSpan.TicksPerMicrosecond;
+    private long _timestamp;
     private RowBatch? _batch;
     private (Token Token, Task Written) _last = (default, Task.CompletedTask);
     private long _written;
@@ -87,17 +87,21 @@ internal sealed class RowSender(IRowWriter writer, ImportOptions options, CopyTa
     private async Task SendBatchAsync(RowBatch batch)
     {
         await _gate.EnterAsync(batch.Rows.Count, batch.Bytes);
+
+        // The timestamp is taken after all waits, since the cluster refuses one that is minutes old.
+        var admitted = _rate.WaitAsync(batch.Rows.Count, _stopping.Token);
+        await Task.WhenAny(admitted);
+        _timestamp = Math.Max(_timestamp + 1, time.Microseconds());
         var before = (table.IsLeaderBased || table.HasServerTimestamps) && batch.Token == _last.Token ? _last.Written : Task.CompletedTask;
 
         // The write is not awaited here. It always calls _gate.Leave when it ends, so _gate.DrainAsync waits for it.
-        _last = (batch.Rows[^1].Place.Token, WriteAfterAsync(before, batch, _timestamp++));
+        _last = (batch.Rows[^1].Place.Token, WriteAfterAsync(Task.WhenAll(admitted, before), batch, _timestamp));
     }
 
     private async Task WriteAfterAsync(Task before, RowBatch batch, long timestamp)
     {
         try
         {
-            await _rate.WaitAsync(batch.Rows.Count, _stopping.Token);
             await before;
             await WriteAsync(batch.Rows, timestamp);
         }
@@ -128,7 +132,7 @@ internal sealed class RowSender(IRowWriter writer, ImportOptions options, CopyTa
             {
                 problem = $"{e.CodeName}: {e.Message}";
             }
-            catch (CqlErrorException e) when (e.CodeName == "Unauthorized")
+            catch (CqlErrorException e) when (e.CodeName == "Unauthorized" || e.Message.Contains(TimestampLimits.Setting))
             {
                 // No row is to blame, and none would be accepted.
                 Failure ??= e.Message;

@@ -110,7 +110,7 @@ public sealed class RegionExperiment(IRegionCluster cluster, RegionSettings sett
     }
 
     /// <summary>
-    /// Removes from the awaited numbers those that a node has received. It reads at LOCAL_ONE, which the node answers from its own copy and
+    /// Removes from the awaited numbers those that a node has received. It reads at ONE, which the node answers from its own copy and
     /// which repairs nothing.
     /// </summary>
     private static async Task RemoveArrivedAsync(NodeClient node, int stream, SortedSet<int> awaited, CancellationToken cancellationToken)
@@ -120,7 +120,7 @@ public sealed class RegionExperiment(IRegionCluster cluster, RegionSettings sett
             while (awaited.Count > 0 && awaited.Min is var first)
             {
                 var select = $"SELECT number FROM {Table} WHERE stream = {stream} AND number >= {first} LIMIT {RowsOfRead}";
-                var result = await node.QueryAsync(select, ConsistencyLevel.LocalOne, cancellationToken);
+                var result = await node.QueryAsync(select, ConsistencyLevel.One, cancellationToken);
                 awaited.ExceptWith(result.Rows.Select(static row => BinaryPrimitives.ReadInt32BigEndian(row[0]!.Value.Span)));
                 if (awaited.Contains(first))
                 {

@@ -165,6 +165,7 @@ BEGIN BATCH INSERT INTO t (k, a, v) VALUES (1, 10, 1) IF NOT EXISTS; DELETE FROM
 [applied] boolean
 true
 
+@ skip the later statement of the batch wins
 SELECT * FROM t WHERE k = 1
 --
 k int | a int | s int | z int | v int | w text
@@ -176,11 +177,13 @@ BEGIN BATCH UPDATE t SET v = 3 WHERE k = 1 AND a = 1 IF v = 6; DELETE FROM t WHE
 [applied] boolean
 true
 
+@ skip the later statement of the batch wins
 SELECT * FROM t WHERE k = 1
 --
 k int | a int | s int | z int | v int | w text
 1 | 1 | null | null | 3 | null
 
+@ skip the batch before it has deleted the row
 BEGIN BATCH DELETE FROM t WHERE k = 1 AND a = 1 IF v = 3; INSERT INTO t (k, a, v) VALUES (1, 1, 9); APPLY BATCH
 --
 [applied] boolean

@@ -101,6 +101,7 @@ APPLY BATCH
 --
 ok
 
+@ skip the later statement of the batch wins
 SELECT name FROM users WHERE id = 2
 --
 name text
@@ -114,6 +115,7 @@ APPLY BATCH
 --
 ok
 
+@ skip the later statement of the batch wins
 SELECT name FROM users WHERE id = 3
 --
 name text

@@ -195,6 +195,7 @@ SELECT reading, writetime(reading) FROM sensors WHERE id = 'f'
 reading int | writetime(reading) bigint
 1 | -9223372036854775807
 
+@ skip a timestamp more than three days ahead is refused
 INSERT INTO sensors (id, reading) VALUES ('f', 2) USING TIMESTAMP 9223372036854775807
 --
 ok
@@ -203,6 +204,7 @@ INSERT INTO sensors (id, reading) VALUES ('f', 3)
 --
 ok
 
+@ skip a timestamp more than three days ahead is refused
 SELECT reading, writetime(reading) FROM sensors WHERE id = 'f'
 --
 reading int | writetime(reading) bigint

@@ -66,7 +66,7 @@ internal sealed class Database
         _mutations.Clear();
         if (Compile(text) is BatchPlan batch)
         {
-            stamp = batch.Timestamp(bound) is { } given ? stamp with { Timestamp = given } : stamp;
+            stamp = batch.Timestamp(bound) is { } given ? stamp with { Timestamp = given, IsGiven = true } : stamp;
             foreach (var (plan, first) in batch.Statements)
             {
                 Append(plan, Bind([.. values.Skip(first).Take(plan.Markers.Length)]), stamp);

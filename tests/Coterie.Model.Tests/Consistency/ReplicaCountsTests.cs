@@ -25,7 +25,7 @@ public sealed class ReplicaCountsTests
     [InlineData(ConsistencyLevel.Three, RequirementScope.Anywhere, 3)]
     [InlineData(ConsistencyLevel.Quorum, RequirementScope.Anywhere, 3)]
     [InlineData(ConsistencyLevel.All, RequirementScope.Anywhere, 5)]
-    [InlineData(ConsistencyLevel.LocalOne, RequirementScope.LocalDatacenter, 1)]
+    [InlineData(ConsistencyLevel.LocalOne, RequirementScope.LocalDatacenter, 2)]
     [InlineData(ConsistencyLevel.LocalQuorum, RequirementScope.LocalDatacenter, 2)]
     [InlineData(ConsistencyLevel.EachQuorum, RequirementScope.EachDatacenter, 4)]
     public void A_level_maps_to_a_count_and_a_scope(ConsistencyLevel level, RequirementScope scope, int count) =>

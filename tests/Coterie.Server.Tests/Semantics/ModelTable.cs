@@ -35,8 +35,7 @@ internal sealed record MarkerWrite(byte[][] Row, ModelCell Cell) : ModelWrite(Mo
 
 internal sealed record CollectionDeletion(byte[][]? Row, string Column, long Timestamp) : ModelWrite(ModelPartition.Id(Row));
 
-/// <param name="IsRange">False if the deletion specifies full clustering keys.</param>
-internal sealed record RowsDeletion(Func<byte[][], bool> Covers, bool IsRange, long Timestamp) : ModelWrite("rows");
+internal sealed record RowsDeletion(Func<byte[][], bool> Covers, long Timestamp) : ModelWrite("rows");
 
 internal sealed record PartitionDeletion(long Timestamp) : ModelWrite("partition");
 

@@ -25,7 +25,13 @@ public sealed class SemanticsTests
         var count = int.Parse(Environment.GetEnvironmentVariable("COTERIE_SEMANTICS_TABLES") ?? "0", System.Globalization.CultureInfo.InvariantCulture);
         var time = new SteppedTime();
         await using var cluster = await TestCluster.StartAsync(
-            nodes, static options => options with { Ring = options.Ring with { CheckInterval = Moment, GatherFor = Moment, MaxWait = Moment } }, expiry: time);
+            nodes,
+            static options => options with
+            {
+                Ring = options.Ring with { CheckInterval = Moment, GatherFor = Moment, MaxWait = Moment },
+                AllowsAnyTimestamp = true,
+            },
+            expiry: time);
         var clients = new List<TestClient>();
         for (var i = 0; i < nodes; i++)
         {

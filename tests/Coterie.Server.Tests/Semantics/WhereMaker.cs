@@ -6,9 +6,6 @@ internal sealed class WhereMaker(ModelSchema schema, Random random, Func<Shape, 
     /// <summary>The number of leading clustering columns that the last restriction fixes to a single value.</summary>
     public int Fixed { get; private set; }
 
-    /// <summary>Whether the last restriction selects a range of rows instead of full clustering keys.</summary>
-    public bool IsRange { get; private set; }
-
     public void AddPartition(StatementText statement, byte[][] key) =>
         statement.AddList(" AND ", schema.Partition.Zip(key).Select(k => (Action)(() => statement.Add($"{k.First.Name} = ").Add(k.First.Shape, k.Second))));
 
@@ -18,7 +15,7 @@ internal sealed class WhereMaker(ModelSchema schema, Random random, Func<Shape, 
         var covers = new List<Func<byte[][], bool>>();
         var columns = schema.Clustering;
         var prefix = random.Next(columns.Count + 1);
-        (Fixed, IsRange) = (0, prefix < columns.Count);
+        Fixed = 0;
         for (var i = 0; i < prefix; i++)
         {
             if (i + 1 < prefix && random.Next(5) == 0)

@@ -17,6 +17,7 @@ internal sealed class WriteMaker(ModelTable table, Random random)
     private readonly HashSet<long> _ofLists = [];
     private readonly List<long> _used = [1];
     private int _nextPlace;
+    private readonly HashSet<long> _reserved = [];
     private bool _touchesList;
     private bool _isConditional;
     private byte[][]? _lastPartition;
@@ -69,18 +70,18 @@ internal sealed class WriteMaker(ModelTable table, Random random)
         return made;
     }
 
-    private (MadeWrite Made, long Timestamp, long? InText) Begin()
+    private (MadeWrite Made, long Timestamp, long? InText) Begin(bool isBatch = false)
     {
-        var timestamp = NextTimestamp();
-        long? given = Schema.Order == WriteOrder.Client ? Schema.FirstTimestamp + timestamp : null;
         var isInText = random.Next(3) > 0;
+        var timestamp = NextTimestamp(isReserved: isBatch && !isInText);
+        long? given = Schema.Order == WriteOrder.Client ? Schema.FirstTimestamp + timestamp : null;
         return (new MadeWrite(new StatementText(random), [], isInText ? null : given), timestamp, isInText ? given : null);
     }
 
     private MadeWrite Batch(long now)
     {
         var parts = Enumerable.Range(0, random.Next(1, 5)).Select(_ => Plan(now)).ToList();
-        var (made, timestamp, inText) = Begin();
+        var (made, timestamp, inText) = Begin(isBatch: true);
         made.Statement.Add(Schema.Order == WriteOrder.Leader || random.Next(2) == 0 ? "BEGIN BATCH " : "BEGIN UNLOGGED BATCH ");
         if (inText is { } given)
         {
@@ -89,19 +90,42 @@ internal sealed class WriteMaker(ModelTable table, Random random)
 
         foreach (var part in parts)
         {
+            var earlier = made.Writes.Count;
             part(new WriteContext(made, timestamp, null, now) { IsConditional = _isConditional });
             made.Statement.Add("; ");
+            if (inText is null)
+            {
+                var later = made.Writes[earlier..];
+                var kept = made.Writes[..earlier].FindAll(
+                    one => !later.Exists(next => next.Partition == one.Partition && Replaces(next.Write, one.Write)));
+                made.Writes.Clear();
+                made.Writes.AddRange([.. kept, .. later.Select(one => (one.Partition, Before(timestamp, one.Write)))]);
+            }
         }
 
         made.Statement.Add("APPLY BATCH");
-        return made.Holds is null ? made : made with { Writes = [.. made.Writes.Select(static one => (one.Partition, UnderCondition(one.Write)))] };
+        return made;
     }
 
-    /// <summary>Lowers the timestamp of a partition or range deletion by one, so that it spares a conditional batch's other writes, as in Cassandra.</summary>
-    private static ModelWrite UnderCondition(ModelWrite write) => write switch
+    /// <summary>Whether a later statement of a batch overwrites or deletes what an earlier one wrote.</summary>
+    private static bool Replaces(ModelWrite later, ModelWrite earlier) => (later, earlier) switch
     {
-        PartitionDeletion whole => whole with { Timestamp = whole.Timestamp - 1 },
-        RowsDeletion { IsRange: true } range => range with { Timestamp = range.Timestamp - 1 },
+        (PartitionDeletion, CellWrite or MarkerWrite) => true,
+        (RowsDeletion rows, CellWrite { Row: { } row }) => rows.Covers(row),
+        (RowsDeletion rows, MarkerWrite marker) => rows.Covers(marker.Row),
+        (MarkerWrite, MarkerWrite) => later.RowId == earlier.RowId,
+        (CollectionDeletion all, CellWrite cell) => (all.RowId, all.Column) == (cell.RowId, cell.Column),
+        (CellWrite next, CellWrite cell) =>
+            (next.RowId, next.Column) == (cell.RowId, cell.Column) && (next.Element ?? []).SequenceEqual(cell.Element ?? []),
+        _ => false,
+    };
+
+    /// <summary>Lowers a deletion's timestamp, so that it spares what the batch writes later.</summary>
+    private static ModelWrite Before(long timestamp, ModelWrite write) => write switch
+    {
+        PartitionDeletion whole => whole with { Timestamp = timestamp - 1 },
+        RowsDeletion rows => rows with { Timestamp = timestamp - 1 },
+        CollectionDeletion all => all with { Timestamp = timestamp - 1 },
         _ => write,
     };
 
@@ -131,26 +155,25 @@ internal sealed class WriteMaker(ModelTable table, Random random)
         return DeleteRows;
     }
 
-    private long NextTimestamp()
+    /// <param name="isReserved">Whether no other write may have it. The model does not say how a batch in order ties with others.</param>
+    private long NextTimestamp(bool isReserved)
     {
         if (Schema.Order != WriteOrder.Client)
         {
             return _used[0] += 2;
         }
 
-        if (_touchesList)
+        long timestamp;
+        do
         {
-            long mine;
-            do
-            {
-                mine = random.Next(2, 4000);
-            }
-            while (!_ofLists.Add(mine));
-            _used.Add(mine);
-            return mine;
+            timestamp = !_touchesList && !isReserved && random.Next(3) == 0 ? _used[random.Next(_used.Count)] : random.Next(2, 4000);
+        }
+        while (_reserved.Contains(timestamp) || (isReserved && _used.Contains(timestamp)) || (_touchesList && !_ofLists.Add(timestamp)));
+        if (isReserved)
+        {
+            _reserved.Add(timestamp);
         }
 
-        var timestamp = random.Next(3) == 0 ? _used[random.Next(_used.Count)] : random.Next(2, 4000);
         _used.Add(timestamp);
         return timestamp;
     }
@@ -357,7 +380,7 @@ internal sealed class WriteMaker(ModelTable table, Random random)
         var where = new WhereMaker(Schema, random, KeyValue);
         where.AddPartition(statement, partition.Key);
         var covers = where.AddClustering(statement);
-        context.Add(partition, covers is null ? new PartitionDeletion(stamp.Timestamp) : new RowsDeletion(covers, where.IsRange, stamp.Timestamp));
+        context.Add(partition, covers is null ? new PartitionDeletion(stamp.Timestamp) : new RowsDeletion(covers, stamp.Timestamp));
     }
 
     private void AddKey(StatementText statement, ModelPartition partition, byte[][]? row)

@@ -10,7 +10,7 @@ namespace Coterie.Simulator.Tests.Datacenters;
 /// <summary>Six nodes in three zones, with a copy in each, and a .NET client in the first zone.</summary>
 public sealed class ZoneTests
 {
-    private const ushort LocalOne = 0x000A;
+    private const ushort One = RegisterWorkloadOptions.One;
     private const int Reads = 200;
     private const int ValueBytes = 5_000;
 
@@ -23,12 +23,12 @@ public sealed class ZoneTests
 
     [Fact]
     [Quick]
-    public void Reads_at_local_one_stay_in_the_zone() => Run("Local Rack=rack1", static (script, read) =>
-        Assert.Equal(0, ReadsOutside(script, () => read(LocalOne))));
+    public void Reads_at_one_stay_in_the_zone() => Run("Local Rack=rack1", static (script, read) =>
+        Assert.Equal(0, ReadsOutside(script, () => read(One))));
 
     [Fact]
     public void Without_its_rack_a_client_reads_in_all_zones() => Run("", static (script, read) =>
-        Assert.InRange(ReadsOutside(script, () => read(LocalOne)), Reads / 2, Reads));
+        Assert.InRange(ReadsOutside(script, () => read(One)), Reads / 2, Reads));
 
     [Fact]
     public void Reads_at_local_quorum_send_only_digests_across() => Run("Local Rack=rack1", static (script, read) =>
@@ -50,7 +50,7 @@ public sealed class ZoneTests
         {
             for (var key = 0; key < Reads; key++)
             {
-                script.Must(new CqlRequest($"SELECT v FROM z.t WHERE k = {key}", LocalOne));
+                script.Must(new CqlRequest($"SELECT v FROM z.t WHERE k = {key}", One));
             }
         }));
     });
@@ -63,7 +63,7 @@ public sealed class ZoneTests
             script.Cluster.Simulation.Network.Slow(node.Machine.Address, new IPAddress([10, 0, 1, 2]), TimeSpan.FromMilliseconds(600));
         }
 
-        Assert.InRange(ReadsOutside(script, () => read(LocalOne)), Reads / 2, Reads);
+        Assert.InRange(ReadsOutside(script, () => read(One)), Reads / 2, Reads);
     });
 
     /// <param name="steps">Gets an action that reads every key once through the client, at the given level.</param>
@@ -79,7 +79,7 @@ public sealed class ZoneTests
         var app = new SimulatedMachine(simulation, "app", 101, new IPAddress([10, 0, 1, 2]), new SimulatedClock()).Start();
 
         // The client connects to all nodes, and prepares the statement on them.
-        ReadAll(LocalOne);
+        ReadAll(One);
         steps(script, ReadAll);
 
         void ReadAll(ushort level)

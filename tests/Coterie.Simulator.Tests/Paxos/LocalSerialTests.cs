@@ -19,7 +19,6 @@ public sealed class LocalSerialTests
     private const int Near3 = 4;
     private const int Far = 1;
 
-    private const ushort LocalOne = 0x000A;
     private const byte UnknownVerb = byte.MaxValue;
 
     private static readonly SimulatedClusterOptions TwoDatacenters = new() { Nodes = 6, Datacenters = 2, HintWindow = TimeSpan.Zero };
@@ -139,7 +138,7 @@ public sealed class LocalSerialTests
         script.Cluster.Nodes[Near3].Crash(silent: false);
         script.Wait(5);
 
-        Assert.Equal(CqlOutcome.Ok, script.AskOnce("SELECT v FROM k.t WHERE p = 0 AND r = 1", Near2, LocalOne).Outcome);
+        Assert.Equal(CqlOutcome.Ok, script.AskOnce("SELECT v FROM k.t WHERE p = 0 AND r = 1", Near2, RegisterWorkloadOptions.One).Outcome);
     });
 
     private static void Run(Action<Script> steps) => Run(TwoDatacenters, steps);

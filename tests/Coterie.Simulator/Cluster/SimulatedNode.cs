@@ -546,6 +546,9 @@ public sealed class SimulatedNode
     {
         // Simulated loads are too light to make leaves hot otherwise.
         Leaves = new() { HotRepeats = 1 },
+
+        // The clocks of clients and nodes are up to an hour apart.
+        AllowsAnyTimestamp = true,
         ClusterName = "simulated",
         Name = Name,
         PeerAddress = Peer,

@@ -1,6 +1,7 @@
 using Coterie.Dynamo.Tables;
 using Coterie.Simulator.Backups;
 using Coterie.Simulator.Checkers;
+using Coterie.Simulator.Faults;
 using Coterie.Simulator.Kernel;
 using Coterie.Simulator.Runs;
 using Coterie.Simulator.Workloads;
@@ -36,6 +37,12 @@ internal sealed class Features(SwarmPlan plan, SeededRandom random, BackupSchedu
     /// </summary>
     private int[] LocalSites => SitesAmong(plan.DatacentersWithCopies);
 
+    /// <summary>LOCAL_ONE promises the same as LOCAL_QUORUM while a data centre has three copies.</summary>
+    private ushort LocalLevel =>
+        plan.Seed % 2 == 0 && plan.Copies == 3 && !plan.HasAny(FaultKind.Remove, FaultKind.Alter, FaultKind.AlterDatacenters)
+            ? LocalOne
+            : LocalQuorum;
+
     public IEnumerable<PlacedWorkload> Of(Feature feature) => feature switch
     {
         Feature.LocalSerial => LocalSites.Select(site => new PlacedWorkload(feature, LocalPaxos(site), [site])),
@@ -54,7 +61,7 @@ internal sealed class Features(SwarmPlan plan, SeededRandom random, BackupSchedu
         Feature.WritesAtOne => Registers(Levels(feature, One, All), RegisterRule.Full),
         Feature.WritesAtAny => Registers(Levels(feature, Any, One), RegisterRule.Real),
         Feature.LocalQuorum => Registers(
-            Levels(feature, LocalQuorum, LocalQuorum) with { Datacenters = LocalSites.Length, IsJudgedPerDatacenter = true },
+            Levels(feature, LocalLevel, LocalLevel) with { Datacenters = LocalSites.Length, IsJudgedPerDatacenter = true },
             RegisterRule.Full),
         Feature.EachQuorum => Registers(Levels(feature, EachQuorum, LocalQuorum), RegisterRule.Recency),
         Feature.ServerTimestamps => Registers(

@@ -84,4 +84,5 @@ public sealed record RegisterWorkloadOptions
     public const ushort EachQuorum = 0x0007;
     public const ushort Serial = 0x0008;
     public const ushort LocalSerial = 0x0009;
+    public const ushort LocalOne = 0x000A;
 }

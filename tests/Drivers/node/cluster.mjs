@@ -15,7 +15,7 @@ after(() => Promise.all(clients.map((client) => client.shutdown())));
 
 /**
  * A connected client that was told one node and nothing else, unless the test says so. At QUORUM, so that what was written through one
- * node is read through another; the driver's own default is LOCAL_ONE, which promises no such thing.
+ * node is read through another.
  */
 export async function connect(options = {}) {
   const client = new cassandra.Client({

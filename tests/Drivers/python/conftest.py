@@ -34,7 +34,7 @@ def cluster(request):
 def open_driver(contact_points, **options):
     """
     A driver that was told nothing but the contact point, unless a test says so. At QUORUM, so that what was written through one node is
-    read through another; the driver's own default is LOCAL_ONE, which promises no such thing.
+    read through another.
     """
     if isinstance(contact_points, str):
         contact_points = [contact_points]

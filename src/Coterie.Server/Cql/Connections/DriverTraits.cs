@@ -7,6 +7,9 @@ internal static class DriverTraits
 {
     public static bool IsNodeJs(Session session) => NameOf(session).Contains("Node.js", StringComparison.Ordinal);
 
+    /// <summary>Whether the driver sends its requests in flight again, idempotent or not, when it hears that their node is gone.</summary>
+    public static bool ResendsAfterRemoval(Session session) => NameOf(session).Contains("Python", StringComparison.Ordinal);
+
     /// <summary>Names the driver if it tells nodes apart by IP address alone, and ignores their ports. Null for other drivers.</summary>
     /// <remarks>gocql 1.3 sends no name. A health check may send none either, but it does not register for events.</remarks>
     public static string? IgnoringPorts(Session session) =>

@@ -74,7 +74,7 @@ internal sealed class BatchExecutor(CqlServices services, ModificationExecutor m
             var own = services.Compiler.Part(plan, statement.Compiled.Metadata);
             var values = ValueBinding.Part(request, all, first, plan.Markers.Length);
             var stamp = batch.Timestamp(all) is { } given
-                ? modifications.StampOf(request, plan.Table, hasTimestamp: true) with { Timestamp = given }
+                ? modifications.StampOf(request, plan.Table, hasTimestamp: true) with { Timestamp = given, IsGiven = true }
                 : StampOf(request, plan, values, ref shared);
             if (!await modifications.AppendAsync(request, own, values, stamp))
             {
@@ -157,7 +157,8 @@ internal sealed class BatchExecutor(CqlServices services, ModificationExecutor m
     private async Task WriteLeaderBasedAsync(ClientRequest request, CompiledStatement compiled)
     {
         // Only validates the consistency level, since a leader-based write needs a majority at any level.
-        Consistencies.OfWrite(request, Requirements.Of(ModificationExecutor.KeyspaceOf(services.Metadata.Current, request.Mutations.Table(0).Keyspace), services.LocalDatacenter));
+        Consistencies.OfWrite(request, services.Compiler.RequirementsOf(
+            ModificationExecutor.KeyspaceOf(services.Metadata.Current, request.Mutations.Table(0).Keyspace)));
         if (await leaderBatches.WriteAsync(request.Mutations) is { } failure)
         {
             Answer.FailedWrite(request, failure, compiled.Metadata);

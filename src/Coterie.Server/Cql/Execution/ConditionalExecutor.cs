@@ -33,7 +33,7 @@ internal sealed class ConditionalExecutor(CqlServices services)
             CheckLeaderless(keyspace, request.Parameters.Consistency);
         }
 
-        var requirements = isBatch ? Requirements.Of(keyspace, services.LocalDatacenter) : compiled.Requirements;
+        var requirements = isBatch ? services.Compiler.RequirementsOf(keyspace) : compiled.Requirements;
         var requirement = Consistencies.OfWrite(request, requirements);
         foreach (var (plan, values) in statements)
         {
@@ -52,6 +52,7 @@ internal sealed class ConditionalExecutor(CqlServices services)
         {
             SerialRequirement = Consistencies.OfSerial(request, requirements),
             Requirement = requirement,
+            ClientTimestamp = write.Table.Timestamps == TimestampSource.Client ? request.Parameters.DefaultTimestamp : null,
         };
         var outcome = await services.Coordinators.ConditionalWrites.WriteAsync(conditional);
         request.Trace?.Note(outcome.IsApplied ? "The condition holds, and everything is written" : "Nothing is written");

@@ -40,8 +40,8 @@ internal static class Consistencies
     public static bool IsSerial(ClientRequest request) => request.Payload.Required == 0 && request.Parameters.Consistency is ConsistencyLevel.Serial or ConsistencyLevel.LocalSerial;
 
     /// <summary>Whether the client explicitly asked for one replica. A quorum that happens to be one replica does not count.</summary>
-    public static bool IsOne(ClientRequest request) =>
-        request.Payload.Required is var required && required == 0 ? request.Parameters.Consistency is ConsistencyLevel.One or ConsistencyLevel.LocalOne : required == 1;
+    public static bool IsOne(ReplicaRequirement requirement) =>
+        requirement is { Count: 1, Share: ReplicaShare.Count, Scope: not RequirementScope.EachDatacenter };
 
     private static ReplicaRequirement Required(ClientRequest request, ReplicaRequirement[] requirements)
     {

@@ -21,6 +21,8 @@ internal sealed record CqlServices(
 
     public required DiskPace Pace { get; init; }
 
+    public bool AllowsAnyTimestamp { get; init; }
+
     /// <summary>The time, in seconds, against which this request evaluates TTLs. Null to use the node's clock.</summary>
     public int? NowSecondsOf(QueryParameters parameters) => parameters.NowInSeconds ?? (int?)ExpiryTime?.GetUtcNow().ToUnixTimeSeconds();
 

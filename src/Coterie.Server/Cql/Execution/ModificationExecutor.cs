@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Coterie.Cluster.Clocks;
 using Coterie.Coordinator.Reads;
 using Coterie.Cql.Plans;
 using Coterie.Model.Reads;
@@ -56,6 +57,7 @@ internal sealed class ModificationExecutor(CqlServices services, ConditionalExec
             (prior ??= []).AddRange(outcome.Partitions);
         }
 
+        stamp = stamp with { IsLimited = IsLimited(request, compiled, stamp.IsGiven || plan.GivesTimestamp(values)) };
         Append(request, plan, values, stamp, (IReadOnlyList<PartitionRows>?)prior ?? []);
         return true;
     }
@@ -87,6 +89,13 @@ internal sealed class ModificationExecutor(CqlServices services, ConditionalExec
 
     private static KeyspaceSchema KeyspaceOf(CompiledStatement compiled) =>
         compiled.Keyspace ?? throw ClientErrorException.Invalid($"{compiled.Table!.Keyspace} keyspace is not user-modifiable.");
+
+    /// <summary>Whether the client's timestamp decides the order of the write, and this node can tell whether it is plausible.</summary>
+    private bool IsLimited(ClientRequest request, CompiledStatement compiled, bool isGiven) =>
+        ((ModificationPlan)compiled.Plan).Table is { IsAddWins: false } table && !compiled.Keyspace!.IsLeaderBased
+        && (isGiven || (request.Parameters.DefaultTimestamp is not null && table.Timestamps == TimestampSource.Client))
+        && !services.AllowsAnyTimestamp && !request.Payload.HasAnyTimestamp
+        && services.Metadata.Current.FormatLevel >= TimestampLimits.Since && services.Time.IsConfirmed();
 
     private IReadOnlyList<ReadCommand> PriorReads(ClientRequest request, ModificationPlan plan, BoundValues values, DateTimeOffset now)
     {

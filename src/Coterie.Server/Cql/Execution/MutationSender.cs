@@ -140,7 +140,7 @@ internal sealed class MutationSender(CqlServices services)
             table,
             request.Mutations.Token(index),
             request.Mutations.Encoded(index),
-            Consistencies.OfWrite(request, isOfStatement ? compiled.Requirements : Requirements.Of(keyspace, services.LocalDatacenter)),
+            Consistencies.OfWrite(request, isOfStatement ? compiled.Requirements : services.Compiler.RequirementsOf(keyspace)),
             services.Timeouts.WriteOf(request.Mutations.Encoded(index).Length),
             request.WantsReport)
         {

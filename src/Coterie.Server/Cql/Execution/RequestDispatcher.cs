@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using Coterie.Cluster.Metadata.View;
 using Coterie.Cql;
 using Coterie.Cql.Plans;
+using Coterie.Model.Metadata.Ring;
 using Coterie.Protocol;
 using Coterie.Server.Access;
 using Coterie.Server.Cql.Connections;
@@ -233,7 +234,17 @@ internal sealed class RequestDispatcher : IRequestDispatcher
             // The Node.js driver repeats only idempotent statements after IsBootstrapping. Some other drivers give up after Unavailable.
             throw new ClientErrorException(DriverTraits.IsNodeJs(request.Session) ? ErrorCode.Unavailable : ErrorCode.Bootstrapping, refusal);
         }
+
+        if (IsAboutToBeUnlisted() && plan is null or ModificationPlan or BatchPlan && DriverTraits.ResendsAfterRemoval(request.Session))
+        {
+            throw new ClientErrorException(ErrorCode.Bootstrapping, "This node is about to leave and runs no new writes: use another node");
+        }
     }
+
+    /// <summary>Whether this node is leaving, and the next step of the ring takes its tokens, which drivers are told, or has done so.</summary>
+    private bool IsAboutToBeUnlisted() =>
+        _services.Metadata.Current is var metadata && metadata.Ring.Leaving.Contains(_services.Cluster.Self)
+        && (metadata.Ring.Change is { Step: RingStep.Joint } || metadata.Nodes[_services.Cluster.Self].Tokens.IsEmpty);
 
     private async ValueTask RunLimitedAsync(RoleLimiter turns, ClientRequest request, StatementContext statement)
     {

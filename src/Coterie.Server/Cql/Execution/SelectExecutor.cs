@@ -35,7 +35,7 @@ internal sealed class SelectExecutor(CqlServices services)
         try
         {
             var requirement = RequirementOf(request, statement);
-            Begin(page, request, statement);
+            Begin(page, request, statement, requirement);
             var (mayRunAhead, hasRunAhead) = (turn.IsNone, false);
             while (page.Next() is { } command)
             {
@@ -95,7 +95,7 @@ internal sealed class SelectExecutor(CqlServices services)
         statement.Compiled.Keyspace is null ? default : Consistencies.OfRead(request, statement.Compiled.Requirements);
 
     /// <summary>Starts the page. A malformed bound value is reported as an Invalid error instead of a protocol error.</summary>
-    private void Begin(ResultPage page, ClientRequest request, in StatementContext statement)
+    private void Begin(ResultPage page, ClientRequest request, in StatementContext statement, ReplicaRequirement requirement)
     {
         var plan = (SelectPlan)statement.Compiled.Plan;
         var moment = services.Time.GetUtcNow();
@@ -111,7 +111,8 @@ internal sealed class SelectExecutor(CqlServices services)
                     + "you must either remove the ORDER BY or the IN and sort client side, or disable paging for this query");
             }
 
-            var reads = plan.Reads(statement.Values, now);
+            var mergesReplicas = statement.Compiled.Keyspace is { IsLeaderBased: false } && !Consistencies.IsOne(requirement);
+            var reads = plan.Reads(statement.Values, now, mergesReplicas);
             var projector = plan.CreateProjector(statement.Values, now);
             var position = new PagePosition(0, limit, null);
             if (request.Parameters.PagingState is { IsEmpty: false } state && (!plan.IsAggregate || plan.IsGrouped))
@@ -155,7 +156,7 @@ internal sealed class SelectExecutor(CqlServices services)
         command.PartitionKey is null ? services.Timeouts.Range : services.Timeouts.Read,
         request.WantsReport)
     {
-        AnyReplica = Consistencies.IsOne(request),
+        AnyReplica = Consistencies.IsOne(requirement),
         IsSerial = command.PartitionKey is not null && Consistencies.IsSerial(request),
     };
 

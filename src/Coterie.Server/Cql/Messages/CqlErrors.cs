@@ -222,6 +222,9 @@ internal static class CqlErrors
         _ when outcome.LacksLeader => Text($"{outcome.Answered} replicas are alive, but they have not elected a leader yet"),
         _ when outcome.IsFloorAhead => FloorReset.Advice,
         RequestResult.Unavailable when isCounted => Text($"Cannot reach as many replicas as {PayloadRequest.RequiredKey} asks for: {outcome.Required} are required, {outcome.Answered} are alive"),
+        RequestResult.Unavailable when level == ConsistencyLevel.LocalOne && outcome.Required > 1 =>
+            Text($"Cannot achieve consistency level LOCAL_ONE, which is served as LOCAL_QUORUM: {outcome.Required} replicas are required, ")
+            + Text($"{outcome.Answered} are alive. The level ONE needs a single replica, but can miss acknowledged writes"),
         RequestResult.Unavailable => Text($"Cannot achieve consistency level {ConsistencyLevelNames.Format(level)}: {outcome.Required} replicas are required, {outcome.Answered} are alive"),
         RequestResult.Timeout => Text($"Operation timed out - received only {outcome.Answered} responses of {outcome.Required}"),
         RequestResult.Failure => Text($"Operation failed - received {outcome.Answered} responses of {outcome.Required} and {outcome.Failed} failures"),

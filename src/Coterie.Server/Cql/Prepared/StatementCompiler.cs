@@ -2,6 +2,7 @@ using System.Buffers;
 using Coterie.Cluster.Metadata.View;
 using Coterie.Cql;
 using Coterie.Cql.Plans;
+using Coterie.Model.Consistency;
 using Coterie.Model.Metadata;
 using Coterie.Model.Schema;
 using Coterie.Server.Cql.Messages;
@@ -19,6 +20,11 @@ internal sealed class StatementCompiler(IMetadataView view, ISystemSchema system
 
     /// <summary>The approximate bytes that compiling allocates per term of a dense statement.</summary>
     private const long TermBytes = 1024;
+
+    /// <summary>Whether LOCAL_ONE means one replica.</summary>
+    public bool IsLocalOneLiteral { get; init; }
+
+    public ReplicaRequirement[] RequirementsOf(KeyspaceSchema keyspace) => Requirements.Of(keyspace, localDatacenter, IsLocalOneLiteral);
 
     private static readonly SearchValues<char> TermSeparators = SearchValues.Create(",+-*/%.([:");
 
@@ -80,7 +86,7 @@ internal sealed class StatementCompiler(IMetadataView view, ISystemSchema system
             Columns = columns,
             ExtraBytes = extraBytes,
             Keyspace = keyspace,
-            Requirements = keyspace is null ? [] : Requirements.Of(keyspace, localDatacenter),
+            Requirements = keyspace is null ? [] : RequirementsOf(keyspace),
         };
     }
 
