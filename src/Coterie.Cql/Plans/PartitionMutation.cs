@@ -74,7 +74,9 @@ internal sealed class PartitionMutation
             _finished = true;
             if (_order.Matters(_encoded.WrittenSpan))
             {
-                PutInOrder();
+                var unordered = _encoded.WrittenSpan.ToArray();
+                _encoded.ResetWrittenCount();
+                _order.Apply(unordered, _encoded);
             }
         }
 
@@ -95,19 +97,5 @@ internal sealed class PartitionMutation
     {
         _table = null;
         return _encoded.Capacity <= bytesMax;
-    }
-
-    private void PutInOrder()
-    {
-        var unordered = _encoded.WrittenSpan.ToArray();
-        _encoded.ResetWrittenCount();
-        try
-        {
-            _order.Apply(unordered, _encoded);
-        }
-        catch (MalformedDataException e)
-        {
-            throw new CqlInvalidException($"The batch writes too much to one row. {e.Message}");
-        }
     }
 }

@@ -10,21 +10,18 @@ namespace Coterie.Cql.Plans;
 
 /// <summary>Gives the statements of a batch within one partition the effect of their order, although they share one timestamp.</summary>
 /// <remarks>
-/// The entries are merged under made-up timestamps that rise with each statement, which removes what a later statement overwrites or
-/// deletes. The remaining cells get the batch's timestamp. A deletion that a cell follows gets the one before it, like that of a replaced
-/// collection. Distinct timestamps would not do: higher ones would beat the client's next write, and lower ones would lose to its last.
+/// It removes the cells that a later statement overwrites or deletes. A deletion that a cell follows gets the timestamp before the batch's,
+/// like that of a replaced collection. Distinct timestamps would not do: higher ones would beat the client's next write, and lower ones
+/// would lose to its last. The entries stay separate and in order, since a feed makes a record of each.
 /// </remarks>
 internal sealed class StatementOrder
 {
     /// <summary>The statement number of an entry that keeps its timestamps.</summary>
     public const int Exempt = -1;
 
-    /// <summary>A statement uses two timestamps: its own, and the one before it for the collections that it replaces.</summary>
-    private const int Step = 2;
-
     private readonly List<int> _statements = [];
     private readonly List<ulong> _keyHashes = [];
-    private long _timestamp;
+    private WriteTimestamp _timestamp;
     private int _first;
     private bool _hasSeveral;
 
@@ -42,7 +39,7 @@ internal sealed class StatementOrder
         {
             _first = _first == Exempt ? statement : _first;
             _hasSeveral |= statement != _first;
-            _timestamp = timestamp.Microseconds;
+            _timestamp = timestamp;
         }
     }
 
@@ -57,7 +54,7 @@ internal sealed class StatementOrder
         _keyHashes.Clear();
         for (var reader = new MutationReader(mutation); reader.MoveNext();)
         {
-            if (!HoldsCells(reader.EntryKey))
+            if ((EntryKind)reader.EntryKey[0] is EntryKind.Header or EntryKind.RangeTombstone)
             {
                 return true;
             }
@@ -69,97 +66,123 @@ internal sealed class StatementOrder
         return Enumerable.Range(1, _keyHashes.Count - 1).Any(i => _keyHashes[i] == _keyHashes[i - 1]);
     }
 
-    /// <exception cref="MalformedDataException">A merged row is over a limit.</exception>
     public void Apply(ReadOnlySpan<byte> mutation, IBufferWriter<byte> destination)
     {
         var reader = new MutationReader(mutation);
         var writer = new MutationWriter(destination, reader.Table, reader.Token, reader.Created, reader.PartitionKey, reader.Mark);
-        var byKey = new SortedDictionary<byte[], Queue<byte[]>>(Comparer<byte[]>.Create(static (a, b) => a.SequenceCompareTo(b)));
-        var row = new ArrayBufferWriter<byte>();
-        for (var i = 0; reader.MoveNext(); i++)
+        var (entries, ranges) = (new List<RowEntry>(), new List<RangeDeletion>());
+        while (reader.MoveNext())
         {
-            if (_statements[i] == Exempt)
+            var (key, statement) = (reader.EntryKey.ToArray(), _statements[entries.Count]);
+            entries.Add(new RowEntry(key, reader.Row.ToArray()));
+            if ((EntryKind)key[0] == EntryKind.RangeTombstone)
             {
-                writer.Entry(reader.EntryKey, reader.Row);
-                continue;
+                // With statement numbers as timestamps, the index finds the last statement that deletes a row.
+                ranges.Add(new RangeDeletion(key, new Deletion(new WriteTimestamp(statement), default)));
             }
-
-            var (key, own) = (reader.EntryKey.ToArray(), (long)Step * _statements[i]);
-            Func<long, long> madeUp = timestamp => timestamp - _timestamp + own;
-            row.ResetWrittenCount();
-            RowShift.Map(reader.Row, madeUp, madeUp, row);
-            byKey.TryAdd(key, []);
-            byKey[key].Enqueue(row.WrittenSpan.ToArray());
         }
 
-        var remaining = WithoutDeleted([.. byKey.Select(static pair => new RowEntry(pair.Key, Merged(pair.Value)))]);
-        var lastCell = remaining.Max(static entry => LastCellOf(entry.Row.Span));
-        foreach (var entry in remaining)
+        var (later, deleted) = (new LaterWrites(_timestamp), new RangeDeletionIndex(ranges));
+        for (var i = entries.Count - 1; i >= 0; i--)
         {
-            row.ResetWrittenCount();
-            RowShift.Map(entry.Row.Span, _ => _timestamp, at => at > lastCell && at % Step == 0 ? _timestamp : _timestamp - 1, row);
-            RowMerge.Validate(row.WrittenSpan);
-            writer.Entry(entry.EntryKey.Span, row.WrittenSpan);
+            if (_statements[i] != Exempt)
+            {
+                var key = entries[i].EntryKey.Span;
+                var isInRange = (EntryKind)key[0] == EntryKind.Row && deleted.At(key).Timestamp.Microseconds > _statements[i];
+                entries[i] = entries[i] with { Row = isInRange ? default : later.Remainder(key, entries[i].Row.Span) };
+            }
+        }
+
+        foreach (var entry in entries.Where(static entry => !entry.Row.IsEmpty))
+        {
+            writer.Entry(entry.EntryKey.Span, entry.Row.Span);
         }
 
         writer.Finish();
     }
 
-    private static bool HoldsCells(ReadOnlySpan<byte> entryKey) => (EntryKind)entryKey[0] is EntryKind.Row or EntryKind.Static;
-
-    /// <summary>Merges in pairs, so that many appends to one list do not take quadratic time.</summary>
-    private static byte[] Merged(Queue<byte[]> rows)
+    /// <summary>What the entries after the current one write and delete. It is given the entries from the last to the first.</summary>
+    private sealed class LaterWrites(WriteTimestamp timestamp)
     {
-        var merged = new ArrayBufferWriter<byte>();
-        while (rows.Count > 1)
+        private const int WholeRow = -1;
+        private const int Marker = -2;
+
+        /// <summary>Rows, columns and elements that are overwritten or deleted. Keys are hashed; 0 stands for a whole column.</summary>
+        private readonly HashSet<(UInt128 Row, int Column, UInt128 Element)> _replaced = [];
+        private readonly ArrayBufferWriter<byte> _row = new();
+        private bool _isPartitionDeleted;
+        private bool _hasCells;
+
+        /// <summary>Returns what remains of an entry, which may be nothing.</summary>
+        public byte[] Remainder(ReadOnlySpan<byte> entryKey, ReadOnlySpan<byte> encoded)
         {
-            merged.ResetWrittenCount();
-            RowMerge.Merge(rows.Dequeue(), rows.Dequeue(), merged);
-            rows.Enqueue(merged.WrittenSpan.ToArray());
+            var row = XxHash128.HashToUInt128(entryKey);
+            if (_isPartitionDeleted || _replaced.Contains((row, WholeRow, 0)))
+            {
+                return [];
+            }
+
+            _row.ResetWrittenCount();
+            var reader = new RowReader(encoded);
+            var writer = new RowWriter(_row);
+            if (reader.HasRanges)
+            {
+                writer.HasRanges();
+            }
+
+            writer.RowDeletion(Lowered(reader.RowDeletion));
+            if (!reader.RowDeletion.IsNone)
+            {
+                _replaced.Add((row, WholeRow, 0));
+                _isPartitionDeleted = (EntryKind)entryKey[0] == EntryKind.Header;
+            }
+
+            if (reader.HasMarker && Claim(row, Marker, 0))
+            {
+                writer.Marker(reader.Marker);
+            }
+
+            WriteColumns(row, ref reader, ref writer);
+            if (writer.IsEmpty)
+            {
+                return [];
+            }
+
+            writer.Finish();
+            return _row.WrittenSpan.ToArray();
         }
 
-        return rows.Dequeue();
-    }
-
-    /// <summary>Removes what the deletions of the partition and of ranges cover.</summary>
-    /// <param name="entries">In the order of their keys, so the header is first.</param>
-    private static List<RowEntry> WithoutDeleted(List<RowEntry> entries)
-    {
-        var partition = KindOf(entries[0]) == EntryKind.Header ? DeletionOf(entries[0]) : Deletion.None;
-        var ranges = new RangeDeletionIndex(entries.FindAll(static entry => KindOf(entry) == EntryKind.RangeTombstone)
-            .ConvertAll(static entry => new RangeDeletion(entry.EntryKey, DeletionOf(entry))));
-        var (remaining, row) = (new List<RowEntry>(), new ArrayBufferWriter<byte>());
-        foreach (var entry in entries)
+        private void WriteColumns(UInt128 row, scoped ref RowReader reader, scoped ref RowWriter writer)
         {
-            var outer = KindOf(entry) switch
+            var isCollectionReplaced = false;
+            while (reader.MoveNext())
             {
-                EntryKind.Header => Deletion.None,
-                EntryKind.Row => Deletion.Later(partition, ranges.At(entry.EntryKey.Span)),
-                _ => partition,
-            };
-            row.ResetWrittenCount();
-            if (RowMerge.Shadow(entry.Row.Span, outer, row))
-            {
-                remaining.Add(entry with { Row = row.WrittenSpan.ToArray() });
+                var column = reader.Column.Value;
+                switch (reader.Part)
+                {
+                    case RowPart.SimpleColumn when Claim(row, column, 0):
+                        writer.SimpleColumn(reader.Column, reader.Cell);
+                        break;
+                    case RowPart.Collection:
+                        var deletion = reader.CollectionDeletion;
+                        isCollectionReplaced = deletion.IsNone ? _replaced.Contains((row, column, 0)) : !_replaced.Add((row, column, 0));
+                        writer.BeginCollection(reader.Column, isCollectionReplaced ? Deletion.None : Lowered(deletion));
+                        break;
+                    case RowPart.Element when !isCollectionReplaced && Claim(row, column, XxHash128.HashToUInt128(reader.ElementKey)):
+                        writer.Element(reader.ElementKey, reader.Cell);
+                        break;
+                }
             }
         }
 
-        return remaining;
-
-        static EntryKind KindOf(RowEntry entry) => (EntryKind)entry.EntryKey.Span[0];
-
-        static Deletion DeletionOf(RowEntry entry) => new RowReader(entry.Row.Span).RowDeletion;
-    }
-
-    private static long LastCellOf(ReadOnlySpan<byte> row)
-    {
-        var reader = new RowReader(row);
-        var last = reader.HasMarker ? reader.Marker.Timestamp.Microseconds : long.MinValue;
-        while (reader.MoveNext())
+        /// <summary>Records a cell, and returns false if a later entry has it already.</summary>
+        private bool Claim(UInt128 row, int column, UInt128 element)
         {
-            last = reader.Part == RowPart.Collection ? last : Math.Max(last, reader.Cell.Timestamp.Microseconds);
+            _hasCells = true;
+            return _replaced.Add((row, column, element));
         }
 
-        return last;
+        private Deletion Lowered(Deletion deletion) =>
+            _hasCells && deletion.Timestamp == timestamp ? deletion with { Timestamp = new(timestamp.Microseconds - 1) } : deletion;
     }
 }

@@ -53,47 +53,6 @@ public static class RowShift
         writer.Finish();
     }
 
-    /// <summary>Replaces each timestamp by a function of it. List elements keep their keys.</summary>
-    public static void Map(
-        ReadOnlySpan<byte> row, Func<long, long> ofCells, Func<long, long> ofDeletions, IBufferWriter<byte> destination)
-    {
-        var reader = new RowReader(row);
-        var writer = new RowWriter(destination);
-        if (reader.HasRanges)
-        {
-            writer.HasRanges();
-        }
-
-        writer.RowDeletion(MappedDeletion(reader.RowDeletion));
-        if (reader.HasMarker)
-        {
-            writer.Marker(MappedCell(reader.Marker));
-        }
-
-        while (reader.MoveNext())
-        {
-            switch (reader.Part)
-            {
-                case RowPart.SimpleColumn:
-                    writer.SimpleColumn(reader.Column, MappedCell(reader.Cell));
-                    break;
-                case RowPart.Collection:
-                    writer.BeginCollection(reader.Column, MappedDeletion(reader.CollectionDeletion));
-                    break;
-                default:
-                    writer.Element(reader.ElementKey, MappedCell(reader.Cell));
-                    break;
-            }
-        }
-
-        writer.Finish();
-
-        Cell MappedCell(Cell cell) => cell with { Timestamp = new(ofCells(cell.Timestamp.Microseconds)) };
-
-        Deletion MappedDeletion(Deletion deletion) =>
-            deletion.IsNone ? deletion : deletion with { Timestamp = new(ofDeletions(deletion.Timestamp.Microseconds)) };
-    }
-
     /// <summary>Writes the elements of the reader's current list that belong in the given position.</summary>
     private static void WriteElements(scoped ref RowWriter writer, RowReader reader, long microseconds, Place place)
     {

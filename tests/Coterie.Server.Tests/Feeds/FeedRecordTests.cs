@@ -73,6 +73,21 @@ public sealed class FeedRecordTests : FeedNode
         Assert.Equal(3, (await Client.RunAsync($"SELECT feed_id FROM {keyspace}.t_feed")).Rows().Rows.Select(static row => new Guid(row[0]!)).Distinct().Count());
     }
 
+    [Theory]
+    [InlineData("k")]
+    [InlineData("g")]
+    public async Task A_batch_that_replaces_a_row_leaves_its_statements_in_order(string keyspace)
+    {
+        var table = $"{keyspace}.t";
+        await Client.RunAsync(
+            $"CREATE TABLE {table} (p int, c int, v int, w int, PRIMARY KEY (p, c)) WITH {OneShard}",
+            $"BEGIN BATCH UPDATE {table} SET v = 0 WHERE p = 1 AND c = 1; DELETE FROM {table} WHERE p = 1 AND c = 1; "
+            + $"INSERT INTO {table} (p, c, v) VALUES (1, 1, 1); UPDATE {table} USING TTL 60 SET w = 2 WHERE p = 1 AND c = 1; APPLY BATCH");
+        await AwaitRecordsAsync(table, 3);
+        Assert.Equal(
+            ["c=1 op=delete p=1", "c=1 op=insert p=1 v=1", "c=1 op=update ttl=60 p=1 w=2"], await RecordsAsync(table, "feed_timestamp"));
+    }
+
     [Fact]
     public async Task An_add_wins_table_has_its_constant_timestamps_in_the_feed()
     {

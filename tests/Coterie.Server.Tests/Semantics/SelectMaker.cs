@@ -73,10 +73,10 @@ internal sealed class SelectMaker(ModelTable table, WriteMaker writes, Random ra
             {
                 (Shape.Int or Shape.Text, 0) => ("min", rows => Values(rows).Min(order)),
                 (Shape.Int or Shape.Text, 1) => ("max", rows => Values(rows).Max(order)),
-                (Shape.Int, 2) => ("sum", rows => ModelValues.Int(Values(rows).Aggregate(0, static (sum, one) => unchecked(sum + BinaryPrimitives.ReadInt32BigEndian(one))))),
+                (Shape.Int, 2) => ("sum", rows => BigInt(Values(rows).Sum(static one => (long)BinaryPrimitives.ReadInt32BigEndian(one)))),
                 _ => ("count", (Func<List<ResultRow>, byte[]?>)(rows => BigInt(Values(rows).Count()))),
             };
-            texts.Add($"{name}({column.Name})");
+            texts.Add(name == "sum" ? $"sum(CAST({column.Name} AS bigint))" : $"{name}({column.Name})");
             made.Add(aggregate);
         }
 
