@@ -79,6 +79,9 @@ public sealed class ConditionalWrite
     /// <summary>An extra read of the partition's first row, shown in a "not applied" result as in Cassandra. Null if a condition names a row.</summary>
     public ReadCommand? ReadForResult { get; }
 
+    /// <summary>Whether <see cref="Read"/> covers all that is written or deleted, and so shows its timestamps.</summary>
+    public bool ReadsAllThatItWrites => _parts.All(static part => part.EntryKey.Length > 0 || part.Plan is { Rows: null } and not DeletionPlan);
+
     /// <summary>True if every condition is IF NOT EXISTS and no statement needs a prior read, so that the write can be attempted without reading.</summary>
     public bool ExpectsNothing { get; }
 

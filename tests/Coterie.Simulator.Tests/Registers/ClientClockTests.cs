@@ -86,6 +86,20 @@ public sealed class ClientClockTests
         Assert.Equal([3], script.Longs("SELECT v FROM k.t"));
     });
 
+    [Theory]
+    [InlineData("UPDATE k.t SET v = 2 WHERE k = 1 AND c = 1", 2L, 2L)]
+    [InlineData("DELETE FROM k.t WHERE k = 1 AND c > 0", 2L)]
+    public void A_slow_clock_does_not_hide_what_a_conditional_batch_writes_unread(string statement, params long[] expected) => Run(script =>
+    {
+        script.Must("INSERT INTO k.t (k, c, v) VALUES (1, 0, 1)");
+        script.Wait(10);
+        script.Must("INSERT INTO k.t (k, c, v) VALUES (1, 1, 1)");
+        var batch = $"BEGIN BATCH UPDATE k.t SET v = 2 WHERE k = 1 AND c = 0 IF v = 1; {statement}; APPLY BATCH";
+        script.Must(new CqlRequest(batch, Quorum, At(script, -5)));
+
+        Assert.Equal(expected, script.Longs("SELECT v FROM k.t"));
+    });
+
     private static long At(Script script, double ahead) => script.Time.Microseconds() + (long)(ahead * 1e6);
 
     private static void Expect(string? refusal, CqlAnswer answer)

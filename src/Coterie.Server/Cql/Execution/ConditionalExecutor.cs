@@ -52,7 +52,11 @@ internal sealed class ConditionalExecutor(CqlServices services)
         {
             SerialRequirement = Consistencies.OfSerial(request, requirements),
             Requirement = requirement,
-            ClientTimestamp = write.Table.Timestamps == TimestampSource.Client ? request.Parameters.DefaultTimestamp : null,
+
+            // Rows that are not read may have been written after the time that a slow clock shows.
+            ClientTimestamp = write is { Table.Timestamps: TimestampSource.Client, ReadsAllThatItWrites: true }
+                ? request.Parameters.DefaultTimestamp
+                : null,
         };
         var outcome = await services.Coordinators.ConditionalWrites.WriteAsync(conditional);
         request.Trace?.Note(outcome.IsApplied ? "The condition holds, and everything is written" : "Nothing is written");
