@@ -44,6 +44,7 @@ public sealed class FilterTests
     {
         var command = Assert.Single(Reads(where, mergesReplicas: true));
         Assert.Equal((expected, suffices), (Show(Assert.Single(Assert.Single(command.Filters).Ranges)), command.FiltersSuffice));
+        Assert.Equal(suffices ? 0 : 1, command.Alternatives.Count(static other => other.Filters.Count == 1));
     }
 
     private IReadOnlyList<ReadCommand> Reads(string where, bool mergesReplicas = false)

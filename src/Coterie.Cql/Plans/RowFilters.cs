@@ -41,17 +41,20 @@ internal sealed class RowFilters
     }
 
     /// <summary>
-    /// Keeps the filters on the key, and the most promising one on a cell. Two matching cells may be on different replicas, of which none
-    /// would send the row if it had to match both.
+    /// Returns sets of filters that each find all matching rows, the most promising first. Each has those on the key, and one on a cell:
+    /// two matching cells may be on different replicas, of which none would send the row if it had to match both.
     /// </summary>
-    public void KeepOneOfCells(TableSchema table)
+    public List<IReadOnlyList<RowFilter>> ByOneCell(TableSchema table)
     {
-        var others = _tests.Where(static test => test.Kind == ColumnKind.Regular)
-            .OrderByDescending(test => table.Indexes.Values.Any(index => test.IsAnsweredBy(table.Column(index.Column)!, index.Target)))
-            .ThenByDescending(static test => test.Ranges is [{ IsSingle: true }])
-            .Skip(1).ToList();
-        others.ForEach(test => _tests.Remove(test));
-        Suffice &= others.Count == 0;
+        var ofCells = _tests.FindAll(static test => test.Kind == ColumnKind.Regular);
+        var indexed = ofCells.FindAll(
+            test => table.Indexes.Values.Any(index => test.IsAnsweredBy(table.Column(index.Column)!, index.Target)));
+        return ofCells.Count < 2 ? [_tests] :
+        [
+            .. from test in indexed.Count > 0 ? indexed : ofCells
+               orderby test.Ranges is [{ IsSingle: true }] descending
+               select _tests.FindAll(other => other.Kind != ColumnKind.Regular || ReferenceEquals(other, test)),
+        ];
     }
 
     private void Narrow(int at, RowFilter by, CqlType type)

@@ -174,30 +174,28 @@ internal sealed class TableSelectPlan : SelectPlan
         }
 
         // A row of an add-wins table is written once, so a replica has all of its cells or none.
-        if (mergesReplicas && !Table.IsAddWins)
-        {
-            tests.KeepOneOfCells(Table);
-        }
+        var choices = mergesReplicas && !Table.IsAddWins ? tests.ByOneCell(Table) : [tests.Tests];
+        var suffices = tests.Tests.Count > 0 && tests.Suffice && choices[0].Count == tests.Tests.Count;
+        var slices = Rows.SlicesToRead(context);
+        var (rows, rowsOfPartition) = (suffices && !IsAggregate ? Evaluate(LimitTerm, context) : limit, RowsOfPartition(context));
+        return [CommandOf(choices[0], [.. choices.Skip(1).Select(filters => CommandOf(filters, []))])];
 
-        var suffices = tests.Tests.Count > 0 && tests.Suffice;
-        return
-        [
-            new ReadCommand
-            {
-                Filters = tests.Tests,
-                FiltersSuffice = suffices,
-                Table = Table.StorageId,
-                NowSeconds = nowSeconds,
-                Token = start,
-                EndToken = end,
-                Slices = Rows.SlicesToRead(context),
-                WithStatic = WithStatic,
-                Limit = suffices && !IsAggregate ? Evaluate(LimitTerm, context) : limit,
-                PartitionLimit = RowsOfPartition(context),
-                Columns = Projection.ColumnsToRead,
-                DroppedFrom = Table.Dropped.IsEmpty ? null : Table,
-            },
-        ];
+        ReadCommand CommandOf(IReadOnlyList<RowFilter> filters, ReadCommand[] alternatives) => new()
+        {
+            Filters = filters,
+            FiltersSuffice = suffices,
+            Alternatives = alternatives,
+            Table = Table.StorageId,
+            NowSeconds = nowSeconds,
+            Token = start,
+            EndToken = end,
+            Slices = slices,
+            WithStatic = WithStatic,
+            Limit = rows,
+            PartitionLimit = rowsOfPartition,
+            Columns = Projection.ColumnsToRead,
+            DroppedFrom = Table.Dropped.IsEmpty ? null : Table,
+        };
     }
 
     /// <summary>The per-partition row limit for replicas. It is unlimited if rows are filtered. It is also unlimited if the table has dropped columns, because

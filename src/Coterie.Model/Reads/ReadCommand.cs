@@ -72,6 +72,12 @@ public sealed class ReadCommand
     public bool FiltersSuffice { get; init; }
 
     /// <summary>
+    /// Commands that differ only in their filters, and find the same rows. A scan takes turns among them, so that the most selective one
+    /// covers most of the table. Not sent to replicas, and not copied.
+    /// </summary>
+    public IReadOnlyList<ReadCommand> Alternatives { get; init; } = [];
+
+    /// <summary>
     /// Whether replicas leave out deleted and expired rows entirely, even from digests. As with <see cref="Filters"/>, replies that differ
     /// cannot be merged: their rows must be read again by key. Since format level 9.
     /// </summary>

@@ -29,6 +29,7 @@ internal sealed class ResultPage
     private FrameWriter? _rows;
     private bool _isAggregate;
     private int _command;
+    private int _turn;
     private int _aheadAllowed;
     private int _limitLeft;
     private int _pageLeft;
@@ -63,7 +64,7 @@ internal sealed class ResultPage
         _projector = projector;
         _rows = rows;
         _isAggregate = isAggregate;
-        _command = position.Command;
+        (_command, _turn) = (position.Command, 0);
         _after = position.After;
         _taken = isAggregate ? 0 : position.Taken;
         _partitionLimit = isAggregate ? int.MaxValue : partitionLimit;
@@ -95,6 +96,7 @@ internal sealed class ResultPage
         }
 
         var command = _reads[_command];
+        command = _turn % (command.Alternatives.Count + 1) is > 0 and var other ? command.Alternatives[other - 1] : command;
         var room = Math.Min(Limits.PageRowsMax, Math.Min(_pageLeft, _limitLeft));
         var limit = _projector!.IsFiltering && !command.FiltersSuffice ? Math.Max(room, Limits.FilteredRowsAtOnceMin) : room;
         if (_taken > 0)
@@ -167,6 +169,7 @@ internal sealed class ResultPage
     public void Take(in ReadOutcome outcome)
     {
         var isRest = _taken > 0;
+        _turn++;
         if (outcome.Partitions is [{ Rows: [var row] } only])
         {
             _aheadAllowed = row.Row.Length + only.Static.Length > SmallRowBytesMax ? 0 : Math.Min(ReadsAheadMax, _aheadAllowed + ReadsAheadPerRow);

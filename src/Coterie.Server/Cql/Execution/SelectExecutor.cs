@@ -111,7 +111,7 @@ internal sealed class SelectExecutor(CqlServices services)
                     + "you must either remove the ORDER BY or the IN and sort client side, or disable paging for this query");
             }
 
-            var mergesReplicas = statement.Compiled.Keyspace is { IsLeaderBased: false } && !Consistencies.IsOne(requirement);
+            var mergesReplicas = statement.Compiled.Keyspace is { IsLeaderBased: false } && requirement.Count > 1;
             var reads = plan.Reads(statement.Values, now, mergesReplicas);
             var projector = plan.CreateProjector(statement.Values, now);
             var position = new PagePosition(0, limit, null);
