@@ -42,6 +42,9 @@ public readonly record struct ReadRequest(
     /// </summary>
     public bool WithDeletions { get; init; }
 
+    /// <summary>Whether another read follows if this one fails, so that its failure is not counted.</summary>
+    internal bool IsTentative { get; init; }
+
     public bool Needs(ReplicaGroup group) =>
         Command.PartitionKey is null ? group.Overlaps(Command.Token, Command.EndToken) : group.Contains(Command.Token);
 

@@ -88,7 +88,8 @@ public sealed class ReadCoordinator : IReadCoordinator, IAsyncDisposable
     private async ValueTask<ReadOutcome> ReadTwoCopiesAsync(ReadRequest request)
     {
         var wait = TwoCopies.ReadWait(request.Timeout);
-        var both = await ReadFromAsync(request with { Requirement = request.Requirement.Exactly(2), Timeout = wait }, null);
+        var first = request with { Requirement = request.Requirement.Exactly(2), Timeout = wait, IsTentative = true };
+        var both = await ReadFromAsync(first, null);
         return both.Outcome.IsSuccess ? both : await ReadFromAsync(request with { Timeout = request.Timeout - wait }, null);
     }
 
@@ -106,6 +107,7 @@ public sealed class ReadCoordinator : IReadCoordinator, IAsyncDisposable
         {
             Placed = _cluster.Metadata.Current.Epoch,
             IsRetry = isRepeated,
+            IsTentative = request.IsTentative,
             WithDeletions = request.WithDeletions,
         };
         var map = _cluster.Maps.For(request.Keyspace.Name);
@@ -143,7 +145,7 @@ public sealed class ReadCoordinator : IReadCoordinator, IAsyncDisposable
                 outcome = context.IsRetry ? AsMoved(outcome) : await RetryAsync(command, context, choose, outcome);
             }
 
-            _counters.ReadEnded(outcome.Outcome.Result);
+            Count(outcome, context);
             return outcome;
         }
         finally
@@ -198,6 +200,14 @@ public sealed class ReadCoordinator : IReadCoordinator, IAsyncDisposable
         || (result is RequestResult.Unavailable or RequestResult.Timeout or RequestResult.Failure
             && _cluster.Metadata.Current.HasMovedSince(context.Placed));
 
+    private void Count(in ReadOutcome outcome, in ReadContext context)
+    {
+        if (outcome.Outcome.IsSuccess || !context.IsTentative)
+        {
+            _counters.ReadEnded(outcome.Outcome.Result);
+        }
+    }
+
     private static ReadOutcome AsMoved(in ReadOutcome outcome) => outcome with { Outcome = outcome.Outcome with { Result = RequestResult.Moved } };
 
     private Task<ReadOutcome> RetryAsync(ReadCommand command, ReadContext context, Func<ReplicaSet, ReplicaSet>? choose, ReadOutcome first)
@@ -237,7 +247,7 @@ public sealed class ReadCoordinator : IReadCoordinator, IAsyncDisposable
                 outcome = context.IsRetry ? AsMoved(outcome) : await RetryAsync(command, context, choose, outcome);
             }
 
-            _counters.ReadEnded(outcome.Outcome.Result);
+            Count(outcome, context);
             return outcome;
         }
         finally

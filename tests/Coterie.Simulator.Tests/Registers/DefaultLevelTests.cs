@@ -40,7 +40,7 @@ public sealed class DefaultLevelTests
 
     [Theory]
     [MemberData(nameof(Layouts))]
-    public void No_request_fails_when_a_node_vanishes(int nodes, int copies, string kind) => Run(new() { Nodes = nodes }, copies, kind, script =>
+    public void Requests_survive_a_lost_node(int nodes, int copies, string kind) => Run(new() { Nodes = nodes }, copies, kind, script =>
     {
         script.Must(new CqlRequest("INSERT INTO k.t (k) VALUES (0)", LocalOne));
         script.Wait(1);

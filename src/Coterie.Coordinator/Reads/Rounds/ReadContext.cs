@@ -19,6 +19,9 @@ internal readonly record struct ReadContext(
     /// <summary>Whether this read is already a retry. If its range moves again, it reports Moved to the caller instead of retrying.</summary>
     public bool IsRetry { get; init; }
 
+    /// <inheritdoc cref="ReadRequest.IsTentative"/>
+    public bool IsTentative { get; init; }
+
     /// <summary>The id of the snapshot that each replica holds for the current comparison, or null.</summary>
     public Guid? Snapshot { get; init; }
 
