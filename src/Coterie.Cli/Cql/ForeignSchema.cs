@@ -144,7 +144,7 @@ internal static partial class ForeignSchema
         """
         \b((?<first>WITH)|AND) \s+ (?<name>\w+) \s*=\s*
         (?<value> '+ | [\w.+-]+\b | \{ (?>[^{}]+ | (?<open>\{) | (?<-open>\}))* (?(open)(?!)) \} )
-        (?=\s*((?<next>AND)\b|\z))
+        (?=\s*((?<next>AND)\b|IGNORING\b|\z))
         """,
         RegexOptions.IgnoreCase | RegexOptions.IgnorePatternWhitespace)]
     private static partial Regex Option();
@@ -158,7 +158,7 @@ internal static partial class ForeignSchema
     /// <summary>Matches an option with which the schema's author has asked for encryption, or for point-in-time recovery.</summary>
     [GeneratedRegex(
         """
-        \Ascylla_encryption_options\s(?!.*'none')
+        \Ascylla_encryption_options\s\{\s*'(?!.*'none')
         | \Acompression\s.*Encrypt
         | \Acustom_properties\s.*(CUSTOMER_MANAGED_KMS_KEY | 'point_in_time_recovery'\s*:\s*\{\s*'status'\s*:\s*'enabled')
         """,

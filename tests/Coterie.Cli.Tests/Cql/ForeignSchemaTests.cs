@@ -25,6 +25,7 @@ public sealed class ForeignSchemaTests
         ("scylla_tags = {'system:ttl_attribute': 'v'}", Refused),
         ("scylla_encryption_options = {'key_provider': 'LocalFileSystemKeyProviderFactory'}", Refused),
         ("scylla_encryption_options = {'key_provider': 'none'}", "scylla_encryption_options"),
+        ("scylla_encryption_options = {}", "scylla_encryption_options"),
         ("compression = {'class': 'EncryptingLZ4Compressor'}", Refused),
         ("custom_properties = {'point_in_time_recovery': {'status': 'enabled'}}", Refused),
         ("custom_properties = {'encryption_specification': {'encryption_type': 'CUSTOMER_MANAGED_KMS_KEY'}}", Refused),

@@ -9,6 +9,8 @@ public sealed class AbsentQuorumTests
 {
     private const string Create = "CREATE TABLE k.t (k int PRIMARY KEY)";
 
+    private static readonly SimulatedClusterOptions TwoRegions = new() { Nodes = 3, Datacenters = 2 };
+
     [Theory]
     [InlineData("TRUNCATE k.t")]
     [InlineData(Create)]
@@ -45,7 +47,7 @@ public sealed class AbsentQuorumTests
         Assert.Equal(CqlOutcome.Ok, script.AskOnce("TRUNCATE k.t", 0).Outcome);
     });
 
-    private static void Run(string factors, Action<Script, SimulatedNode> steps) => Script.Run(new() { Nodes = 3, Datacenters = 2 }, script =>
+    private static void Run(string factors, Action<Script, SimulatedNode> steps) => Script.Run(TwoRegions, script =>
     {
         script.Must($"CREATE KEYSPACE k WITH replication = {{'class': 'NetworkTopologyStrategy', {factors}}}", Create);
         script.Wait(5);
