@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using System.Text;
+using System.Threading.Channels;
 
 namespace Coterie.Processes.Fixtures;
 
@@ -7,10 +8,16 @@ namespace Coterie.Processes.Fixtures;
 internal sealed class NotifySocket : IDisposable
 {
     private readonly Socket _socket = new(AddressFamily.Unix, SocketType.Dgram, ProtocolType.Unspecified);
-    private readonly Queue<string> _received = [];
+    private readonly Channel<string> _received = Channel.CreateUnbounded<string>();
     private readonly string _path;
 
-    public NotifySocket(string path) => _socket.Bind(new UnixDomainSocketEndPoint(_path = path));
+    public NotifySocket(string path)
+    {
+        _socket.Bind(new UnixDomainSocketEndPoint(_path = path));
+
+        // Disposing of the socket ends this task.
+        _ = ReadAllAsync();
+    }
 
     /// <summary>Starts a node, or a machine's nodes, as a service that reports here.</summary>
     public CoterieProcess Start(NodeConfiguration node)
@@ -27,17 +34,28 @@ internal sealed class NotifySocket : IDisposable
     public async Task ReceiveAsync(Func<string, bool> isIt)
     {
         using var maxWait = new CancellationTokenSource(TimeSpan.FromMinutes(2));
-        var buffer = new byte[1024];
-        do
+        while (!isIt(await _received.Reader.ReadAsync(maxWait.Token)))
         {
-            if (_received.Count == 0)
-            {
-                var message = Encoding.UTF8.GetString(buffer, 0, await _socket.ReceiveAsync(buffer, maxWait.Token));
-                Array.ForEach(message.Split('\n'), _received.Enqueue);
-            }
         }
-        while (!isIt(_received.Dequeue()));
     }
 
     public void Dispose() => _socket.Dispose();
+
+    /// <summary>Reads all the time, as systemd does. With ten reports unread, the service would block in the next.</summary>
+    private async Task ReadAllAsync()
+    {
+        var buffer = new byte[1024];
+        try
+        {
+            while (true)
+            {
+                var message = Encoding.UTF8.GetString(buffer, 0, await _socket.ReceiveAsync(buffer.AsMemory()));
+                Array.ForEach(message.Split('\n'), state => _received.Writer.TryWrite(state));
+            }
+        }
+        catch (Exception e) when (e is SocketException or ObjectDisposedException)
+        {
+            _received.Writer.Complete(e);
+        }
+    }
 }
