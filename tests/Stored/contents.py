@@ -166,7 +166,8 @@ def fill_rows(session, run):
         run("INSERT INTO stored.static (k, c, s, v) VALUES (?, ?, ?, ?)", 1, c, f"s{c}", f"v{c}")
     session.execute("INSERT INTO stored.static (k, s) VALUES (2, 'alone')")
     session.execute("INSERT INTO stored.stamped (k, v) VALUES (1, 'old') USING TIMESTAMP 1")
-    session.execute("INSERT INTO stored.stamped (k, v) VALUES (2, 'future') USING TIMESTAMP 253402300799000000")
+    session.execute("INSERT INTO stored.stamped (k, v) VALUES (2, 'future') USING TIMESTAMP 253402300799000000",
+                    custom_payload={"coterie.any-timestamp": b""})
     for k in range(2000):
         run("INSERT INTO stored.many (k, v) VALUES (?, ?)", k, "v" * (k % 50))
     run('INSERT INTO stored."MixedCase" ("The Key", "select") VALUES (?, ?)', "it's; a -- key", 1)

@@ -16,7 +16,7 @@ internal static class TableProperties
     {
         [typeof(KeyspaceSchema)] = ["Name", "Tables", "Types", "Dropped", "DroppedAt", "Replication", "PendingReplication"],
         [typeof(TableOptions)] = ["Extra"],
-        [typeof(FeedOptions)] = ["Id", "Period"],
+        [typeof(FeedOptions)] = ["Id", "Period", "Offset"],
         [typeof(IndexSchema)] = ["StorageId"],
         [typeof(ItemTable)] = ["Version", "Generation", "Filled", "Settled"],
         [typeof(ItemIndex)] = ["Generation"],

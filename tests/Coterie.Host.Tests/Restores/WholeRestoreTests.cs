@@ -228,6 +228,7 @@ public sealed class WholeRestoreTests : IAsyncLifetime
         Settings = new Dictionary<string, string>
         {
             ["DataDirectory"] = Path.Combine(_directory.FullName, name),
+            ["Cql:AllowAnyTimestamp"] = "true",
             ["DynamoDb:Address"] = (_dynamo = FreeAddress.Take()).ToString(),
         },
     });

@@ -46,7 +46,8 @@ def test_a_vote_of_a_quorum_names_the_replicas_by_address(cluster, table):
 
 
 def test_a_vote_of_a_write_tells_what_each_replica_has_acknowledged(table):
-    told = vote(table, SimpleStatement("INSERT INTO t (id, v) VALUES (1, 'z') USING TIMESTAMP 4102444800000001", consistency_level=ConsistencyLevel.ALL))
+    told = vote(table, SimpleStatement("INSERT INTO t (id, v) VALUES (1, 'z') USING TIMESTAMP 4102444800000001", consistency_level=ConsistencyLevel.ALL),
+                **{"coterie.any-timestamp": b""})
     assert [replica["newest"] for replica in told["replicas"]] == [4102444800000001] * 3
 
 
