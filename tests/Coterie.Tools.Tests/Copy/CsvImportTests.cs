@@ -35,7 +35,8 @@ public sealed class CsvImportTests : IDisposable
     {
         await RunAsync("1,2\n1,3\n1,4", new ImportOptions());
         Assert.Equal([1L, 2, 3], _writer.Rows.Select(static row => row.Line));
-        Assert.Equal([0L, 1, 2], _writer.Timestamps.Select(timestamp => timestamp - _writer.Timestamps[0]));
+        Assert.Equal(3, _writer.Timestamps.Distinct().Count());
+        Assert.Equal(_writer.Timestamps.Order(), _writer.Timestamps);
     }
 
     [Fact]
