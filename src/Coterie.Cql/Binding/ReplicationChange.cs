@@ -7,8 +7,8 @@ using Coterie.Model.Schema;
 namespace Coterie.Cql.Binding;
 
 /// <summary>
-/// What an ALTER KEYSPACE does to a keyspace's copies. Where Cassandra's reading of the statement removes copies that it does not mention,
-/// or ignores a factor that it gives, it is refused.
+/// Validates the new replication of an ALTER KEYSPACE. It refuses a statement with which Cassandra would silently delete replicas, or
+/// ignore the given replication factor.
 /// </summary>
 internal sealed class ReplicationChange(
     AlterKeyspaceStatement alter, ReplicationStrategy before, ReplicationStrategy after, ClusterMetadata metadata)

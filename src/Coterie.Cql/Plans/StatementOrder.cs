@@ -101,7 +101,7 @@ internal sealed class StatementOrder
         writer.Finish();
     }
 
-    /// <summary>What the entries after the current one write and delete. It is given the entries from the last to the first.</summary>
+    /// <summary>Tracks the cells that later statements overwrite or delete. Entries must be passed in reverse order.</summary>
     private sealed class LaterWrites(WriteTimestamp timestamp)
     {
         private const int WholeRow = -1;

@@ -5,7 +5,7 @@ using static Coterie.Simulator.Workloads.RegisterWorkloadOptions;
 
 namespace Coterie.Simulator.Tests.Registers;
 
-/// <summary>What a driver gets that chooses no level, and therefore sends LOCAL_ONE.</summary>
+/// <summary>Tests LOCAL_ONE, the default consistency level of the Cassandra drivers.</summary>
 public sealed class DefaultLevelTests
 {
     private const string Leaderless = "";

@@ -32,7 +32,7 @@ public sealed record UndropRequest(string Name, string? As = null, bool Forget =
 /// <param name="As">The name under which the data was restored, or null if it was permanently deleted.</param>
 public sealed record UndropAnswer(string Name, string? As)
 {
-    /// <summary>What else has changed, for the user.</summary>
+    /// <summary>A message for the user if the keyspace's replication had to be changed as well; otherwise null.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Note { get; init; }
 }

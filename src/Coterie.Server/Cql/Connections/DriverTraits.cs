@@ -7,7 +7,7 @@ internal static class DriverTraits
 {
     public static bool IsNodeJs(Session session) => NameOf(session).Contains("Node.js", StringComparison.Ordinal);
 
-    /// <summary>Whether the driver sends its requests in flight again, idempotent or not, when it hears that their node is gone.</summary>
+    /// <summary>Whether the driver retries its in-flight requests, even non-idempotent ones, after a REMOVED_NODE event.</summary>
     public static bool ResendsAfterRemoval(Session session) => NameOf(session).Contains("Python", StringComparison.Ordinal);
 
     /// <summary>Names the driver if it tells nodes apart by IP address alone, and ignores their ports. Null for other drivers.</summary>

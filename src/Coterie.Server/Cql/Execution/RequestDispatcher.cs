@@ -241,7 +241,7 @@ internal sealed class RequestDispatcher : IRequestDispatcher
         }
     }
 
-    /// <summary>Whether this node is leaving, and the next step of the ring takes its tokens, which drivers are told, or has done so.</summary>
+    /// <summary>Whether this node is so far into its leave that drivers are about to get its REMOVED_NODE event, or have got it.</summary>
     private bool IsAboutToBeUnlisted() =>
         _services.Metadata.Current is var metadata && metadata.Ring.Leaving.Contains(_services.Cluster.Self)
         && (metadata.Ring.Change is { Step: RingStep.Joint } || metadata.Nodes[_services.Cluster.Self].Tokens.IsEmpty);
