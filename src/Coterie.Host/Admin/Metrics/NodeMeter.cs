@@ -266,18 +266,15 @@ internal sealed class NodeMeter : IDisposable
 
     private IEnumerable<Measurement<long>> Horizons() =>
         from lag in _node.Deletes?.Index.Lagging() ?? []
-        join table in TablesInUse() on lag.Table equals table.StorageId
+        join table in _node.Metadata.TablesInUse on lag.Table equals table.StorageId
         select new Measurement<long>(
             lag.Horizon.Milliseconds, [.. TableMeter.Names(table.Keyspace, table.Name), new("pair", $"{lag.Left} {lag.Right}")]);
 
     private IEnumerable<Measurement<long>> TombstonesWaiting() =>
         from lag in _node.Deletes?.Index.Lagging() ?? []
-        join table in TablesInUse() on lag.Table equals table.StorageId
+        join table in _node.Metadata.TablesInUse on lag.Table equals table.StorageId
         select new Measurement<long>(
             _node.Leaves.Survey.Describe(lag.Table.Value).Tombstones, TableMeter.Names(table.Keyspace, table.Name));
-
-    private IEnumerable<Model.Schema.TableSchema> TablesInUse() =>
-        _node.Metadata.Keyspaces.Values.SelectMany(static keyspace => keyspace.TablesInUse);
 
     private IEnumerable<Measurement<long>> NodesUp()
     {
