@@ -47,9 +47,14 @@ internal sealed class RowFilters
     public List<IReadOnlyList<RowFilter>> ByOneCell(TableSchema table)
     {
         var ofCells = _tests.FindAll(static test => test.Kind == ColumnKind.Regular);
+        if (ofCells.Count < 2)
+        {
+            return [_tests];
+        }
+
         var indexed = ofCells.FindAll(
             test => table.Indexes.Values.Any(index => test.IsAnsweredBy(table.Column(index.Column)!, index.Target)));
-        return ofCells.Count < 2 ? [_tests] :
+        return
         [
             .. from test in indexed.Count > 0 ? indexed : ofCells
                orderby test.Ranges is [{ IsSingle: true }] descending

@@ -21,12 +21,12 @@ internal sealed class StatementCompiler(IMetadataView view, ISystemSchema system
     /// <summary>The approximate bytes that compiling allocates per term of a dense statement.</summary>
     private const long TermBytes = 1024;
 
+    private static readonly SearchValues<char> TermSeparators = SearchValues.Create(",+-*/%.([:");
+
     /// <summary>Whether LOCAL_ONE means one replica.</summary>
     public bool IsLocalOneLiteral { get; init; }
 
     public ReplicaRequirement[] RequirementsOf(KeyspaceSchema keyspace) => Requirements.Of(keyspace, localDatacenter, IsLocalOneLiteral);
-
-    private static readonly SearchValues<char> TermSeparators = SearchValues.Create(",+-*/%.([:");
 
     /// <summary>Estimates the bytes that compiling the text allocates. 0 for an ordinary statement.</summary>
     public static long EstimateBytes(string text) => text.Length < OrdinaryBytes ? 0 : TermBytes * TermsIn(text);
