@@ -32,10 +32,14 @@ public sealed partial class DroppedDataReaper(
             else if (ActingMember.Is(cluster.Self, cluster.Metadata.Current, cluster.Liveness))
             {
                 var until = cluster.Time.GetConfirmedNow() - options.KeepFor;
-                await TryForgetAsync([.. dropped.TakeWhile(thing => thing.DroppedAt <= until)]);
+                await TryForgetAsync([.. dropped.TakeWhile(thing => thing.DroppedAt <= until).Where(thing => !MayBeWritten(thing))]);
             }
         }
     }
+
+    /// <summary>Whether a region is absent that may have missed the drop. Forgetting the table would free its name for a new one.</summary>
+    private bool MayBeWritten(DroppedThing thing) => !thing.IsTruncated
+        && AbsentQuorums.In(cluster.Metadata.Current, [thing.Name.Keyspace], cluster.Liveness.IsAlive) is not null;
 
     private async Task TryForgetAsync(IReadOnlyList<DroppedThing> things)
     {

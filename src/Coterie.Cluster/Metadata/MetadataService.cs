@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Net;
+using Coterie.Cluster.Drops;
 using Coterie.Cluster.Membership;
 using Coterie.Cluster.Metadata.View;
 using Coterie.Cluster.Transport;
@@ -192,6 +193,12 @@ public sealed class MetadataService : IMetadataView, IMetadataChanger, IEpochGat
             return new ChangeResult(new ChangeOutcome(_log.Current, false, ChangeRefusal.Invalid, refusal), null);
         }
 
+        var before = _log.Current;
+        if (AbsentQuorums.Against(before, change, _liveness.IsAlive) is { } absent)
+        {
+            return new ChangeResult(new ChangeOutcome(before, false, ChangeRefusal.Invalid, AbsentQuorums.Refusal(absent)), null);
+        }
+
         if (Interlocked.Increment(ref _waiting) > Limits.MetadataChangesWaitingMax)
         {
             Interlocked.Decrement(ref _waiting);
@@ -213,7 +220,10 @@ public sealed class MetadataService : IMetadataView, IMetadataChanger, IEpochGat
                 _logger.DropUnconfirmed(change.GetType().Name, target, warning);
             }
 
-            return new ChangeResult(outcome, warning);
+            // Nodes that were cut off a moment ago are noticed only while the change is announced.
+            return warning is not null && outcome.Changed && AbsentQuorums.Against(before, change, _liveness.IsHealthy) is { } late
+                ? throw new MetadataUnavailableException(AbsentQuorums.TooLate(late))
+                : new ChangeResult(outcome, warning);
         }
         finally
         {

@@ -1,5 +1,6 @@
 using Coterie.Cluster;
 using Coterie.Cluster.Transport;
+using Coterie.Coordinator.Reads;
 using Coterie.Coordinator.Writes;
 using Coterie.Model.Counters;
 using Coterie.Model.Messages;
@@ -15,6 +16,7 @@ namespace Coterie.Coordinator.Counters;
 /// <param name="Identity">Returns this replica's current counting identity for a partition.</param>
 public sealed record CountingParts(
     ClusterContext Cluster,
+    ReadCoordinator Reads,
     IWriteCoordinator Writes,
     IConditionalWriteCoordinator ConditionalWrites,
     HybridClock Clock,

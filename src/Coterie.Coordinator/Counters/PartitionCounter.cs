@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using Coterie.Cluster.Ring;
 using Coterie.Cluster.Transport;
+using Coterie.Coordinator.Reads;
 using Coterie.Coordinator.Writes;
 using Coterie.Model.Counters;
 using Coterie.Model.Pooling;
@@ -9,7 +10,7 @@ using Coterie.Model.Time;
 
 namespace Coterie.Coordinator.Counters;
 
-/// <summary>Applies one partition's queued counter increments until none are left. It reads this node's own sums from the local store, adds to them, and writes
+/// <summary>Applies one partition's queued counter increments until none are left. It reads this node's own sums, adds to them, and writes
 /// them to all replicas. Pooled.</summary>
 /// <remarks>Invariant: a sum is acknowledged only once the local store has it, and no sum is read while another is being written. So every sum read includes
 /// all acknowledged increments. A sum that reached only other replicas was never acknowledged, and the next sum overwrites it. If this node gives up the range
@@ -17,6 +18,7 @@ namespace Coterie.Coordinator.Counters;
 internal sealed class PartitionCounter(CountHandler owner, CountingParts parts, TableIndex tables, IdFolder folder)
 {
     private readonly SingleReply _read = new(parts.Cluster.Messenger);
+    private readonly SumReader _sums = new(parts.Reads.Rounds);
     private readonly CounterIncrements _increments = new();
     private readonly List<PendingCount> _taken = [];
     private readonly PooledBuffer _buffer = new();
@@ -79,7 +81,7 @@ internal sealed class PartitionCounter(CountHandler owner, CountingParts parts, 
 
         var left = parts.Cluster.Time.GetElapsedTime(parts.Cluster.Time.GetTimestamp(), latest);
 
-        // Take the timestamp before reading, so that any deletion that the read misses has a later timestamp, apart from clock skew.
+        // Take the timestamp before reading, so that a slow read cannot put the sum after a deletion that it has missed.
         if (left <= TimeSpan.Zero || !parts.Clock.TryNext(out var stamp))
         {
             return (ReplyStatus.Overloaded, default);
@@ -101,7 +103,8 @@ internal sealed class PartitionCounter(CountHandler owner, CountingParts parts, 
         var now = new CreationTime(parts.Cluster.Time.GetUtcNow().ToUnixTimeMilliseconds());
         _buffer.GetSpan(1)[0] = (byte)ReadRequestHead.Data;
         _buffer.Advance(1);
-        _increments.Read(first.Span, now.Milliseconds / 1000).Encode(_buffer);
+        var command = _increments.Read(first.Span, now.Milliseconds / 1000);
+        command.Encode(_buffer);
         var status = await _read.AskAsync(parts.Cluster.Self, Verb.Read, _buffer.Span, left);
         if (status != ReplyStatus.Ok)
         {
@@ -109,7 +112,15 @@ internal sealed class PartitionCounter(CountHandler owner, CountingParts parts, 
             return (status == ReplyStatus.Stale ? status : ReplyStatus.Overloaded, default);
         }
 
-        var known = ReadReply.Decode(_read.Body);
+        var requirement = _taken[0].Head.Requirement;
+        var request = new ReadRequest(keyspace, table, command, requirement, left, WantReport: false);
+        var (read, rows) = await _sums.ReadAsync(request, replicas, _read.Body.ToArray());
+        left = parts.Cluster.Time.GetElapsedTime(parts.Cluster.Time.GetTimestamp(), latest);
+        if (rows is not { } known || left <= TimeSpan.Zero)
+        {
+            return read.Result == RequestResult.Unavailable ? (ReplyStatus.Ok, read) : (ReplyStatus.Overloaded, default);
+        }
+
         if (known.StoppedAfter is not null)
         {
             return (ReplyStatus.Failed, default);
@@ -122,8 +133,8 @@ internal sealed class PartitionCounter(CountHandler owner, CountingParts parts, 
             return (ReplyStatus.Ok, RequestOutcome.NoRoomForId);
         }
 
-        _increments.Write(partition, element, Above(CounterIncrements.Floor(partition, element), stamp), now, first.Span, _buffer);
-        var written = await parts.Writes.WriteAsync(new WriteRequest(keyspace, table, Token, _buffer.Memory, _taken[0].Head.Requirement, left, WantReport: false)
+        _increments.Write(partition, element, stamp, now, first.Span, _buffer);
+        var written = await parts.Writes.WriteAsync(new WriteRequest(keyspace, table, Token, _buffer.Memory, requirement, left, WantReport: false)
         {
             IsStampedByClock = true,
             NeedsOwn = true,
@@ -132,8 +143,4 @@ internal sealed class PartitionCounter(CountHandler owner, CountingParts parts, 
         // Do not pass on Overloaded: it would promise that nothing was written, but some replicas may have the write.
         return (ReplyStatus.Ok, written.Outcome.Result == RequestResult.Overloaded ? written.AsPossiblyApplied.Outcome : written.Outcome);
     }
-
-    /// <summary>Returns the clock's timestamp, moved above the floor if necessary, as after a deletion from a node with a fast clock. The distance above the
-    /// floor varies with the clock, so that the result differs from a timestamp chosen before a restart.</summary>
-    private static WriteTimestamp Above(WriteTimestamp floor, WriteTimestamp stamp) => floor.CompareTo(stamp) < 0 ? stamp : stamp.MovedAbove(floor);
 }

@@ -44,6 +44,8 @@ public sealed class ReadCoordinator : IReadCoordinator, IAsyncDisposable
     /// <summary>The number of reads whose client is waiting.</summary>
     public int Unanswered => Volatile.Read(ref _unanswered);
 
+    internal ReadRoundSender Rounds => _rounds;
+
     public async ValueTask DisposeAsync()
     {
         _cluster.Metadata.Changed -= ForgetDropped;

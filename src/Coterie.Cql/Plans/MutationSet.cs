@@ -83,7 +83,14 @@ public sealed class MutationSet(Action<long> charge)
             found = Begin(plan.Table, token, partitionKey, created, isIncrement, plan.NextMark());
         }
 
-        _mutations[found].Add(entryKey, row, _shared is null || isIncrement ? StatementOrder.Exempt : _statements, _shared ?? default);
+        var statement = _shared is null ? StatementOrder.Exempt : _statements;
+        _mutations[found].Add(entryKey, row, statement, _shared ?? default);
+
+        // Deletions of counters are written before all increments, so each must also remove the increments that precede it.
+        if (plan.Table.IsCounter && !isIncrement && Find(plan.Table, token, partitionKey, isIncrement: true) is >= 0 and var earlier)
+        {
+            _mutations[earlier].Add(entryKey, row, statement, _shared ?? default);
+        }
     }
 
     /// <param name="shared">The batch's timestamp; null if the statement has its own, which then decides instead of its position.</param>

@@ -76,7 +76,7 @@ internal sealed class PartitionMutation
             {
                 var unordered = _encoded.WrittenSpan.ToArray();
                 _encoded.ResetWrittenCount();
-                _order.Apply(unordered, _encoded);
+                _order.Apply(unordered, _encoded, dropsDeletions: IsIncrement);
             }
         }
 

@@ -181,7 +181,7 @@ public sealed class SchemaPlan : Plan
     /// <summary>The user-defined type that is changed; null if the change is not to a type.</summary>
     public string? Type { get; init; }
 
-    /// <summary>Whether the change is wanted although a region may miss it, and lose the writes that it accepts meanwhile.</summary>
+    /// <inheritdoc cref="MetadataChange.IgnoresAbsentNodes"/>
     public bool IgnoresAbsentNodes { get; internal set; }
 
     /// <summary>Sent to the client if the change succeeds.</summary>

@@ -66,7 +66,8 @@ internal sealed class StatementOrder
         return Enumerable.Range(1, _keyHashes.Count - 1).Any(i => _keyHashes[i] == _keyHashes[i - 1]);
     }
 
-    public void Apply(ReadOnlySpan<byte> mutation, IBufferWriter<byte> destination)
+    /// <param name="dropsDeletions">Whether entries that only delete are left out, once they have had their effect on the others.</param>
+    public void Apply(ReadOnlySpan<byte> mutation, IBufferWriter<byte> destination, bool dropsDeletions)
     {
         var reader = new MutationReader(mutation);
         var writer = new MutationWriter(destination, reader.Table, reader.Token, reader.Created, reader.PartitionKey, reader.Mark);
@@ -93,12 +94,25 @@ internal sealed class StatementOrder
             }
         }
 
-        foreach (var entry in entries.Where(static entry => !entry.Row.IsEmpty))
+        foreach (var entry in entries.Where(entry => !entry.Row.IsEmpty && (!dropsDeletions || HasElement(entry.Row.Span))))
         {
             writer.Entry(entry.EntryKey.Span, entry.Row.Span);
         }
 
         writer.Finish();
+    }
+
+    private static bool HasElement(ReadOnlySpan<byte> row)
+    {
+        for (var reader = new RowReader(row); reader.MoveNext();)
+        {
+            if (reader.Part == RowPart.Element)
+            {
+                return true;
+            }
+        }
+
+        return false;
     }
 
     /// <summary>Tracks the cells that later statements overwrite or delete. Entries must be passed in reverse order.</summary>

@@ -117,72 +117,29 @@ public sealed class CounterIncrements
     }
 
     /// <summary>Writes the mutation that adds the increments to the replica's sums.</summary>
-    /// <param name="known">The replica's stored rows of the partition; null if it has none.</param>
+    /// <param name="known">The partition's rows, from which the sums continue; null if there are none.</param>
     /// <param name="own">The element key of the replica's sums (<see cref="CounterElement.KeyOf(CountingId)"/>).</param>
-    /// <param name="stamp">Must be later than the replica's own elements and all known deletions; see <see cref="Floor"/>.</param>
+    /// <param name="clock">The replica's clock before it read the rows.</param>
     /// <param name="mutation">Any one of the added mutations; it identifies the partition.</param>
-    public void Write(PartitionRows? known, ReadOnlyMemory<byte> own, WriteTimestamp stamp, CreationTime created, ReadOnlySpan<byte> mutation, IBufferWriter<byte> destination)
+    public void Write(PartitionRows? known, ReadOnlyMemory<byte> own, WriteTimestamp clock, CreationTime created, ReadOnlySpan<byte> mutation, IBufferWriter<byte> destination)
     {
         Sort();
         var partition = new MutationReader(mutation);
         var writer = new MutationWriter(destination, partition.Table, partition.Token, created, partition.PartitionKey);
         var row = new ArrayBufferWriter<byte>(64);
+        var (change, ranges) = (new CounterChange(own, clock), known is { Ranges.Count: > 0 } ? new RangeDeletionIndex(known.Ranges) : null);
         var place = 0;
         for (var i = 0; i < _increments.Count;)
         {
             var key = _increments[i].EntryKey;
             row.ResetWrittenCount();
-            i = WriteRow(i, RowOf(known, key.Span, ref place), new CounterChange(own, stamp), row);
+            var inRange = (EntryKind)key.Span[0] == EntryKind.Row ? ranges?.At(key.Span) : null;
+            var deleted = NewestTimestamp.Later((known?.PartitionDeletion ?? Deletion.None).Timestamp, (inRange ?? Deletion.None).Timestamp);
+            i = WriteRow(i, RowOf(known, key.Span, ref place), deleted, change, row);
             writer.Entry(key.Span, row.WrittenSpan);
         }
 
         writer.Finish();
-    }
-
-    /// <summary>The newest timestamp among deletions and the replica's own elements. A new sum needs a later timestamp, or it would be lost.</summary>
-    public static WriteTimestamp Floor(PartitionRows? known, ReadOnlySpan<byte> element)
-    {
-        if (known is null)
-        {
-            return WriteTimestamp.None;
-        }
-
-        var floor = NewestTimestamp.Later(known.PartitionDeletion.Timestamp, FloorOf(known.Static.Span, element));
-        foreach (var range in known.Ranges)
-        {
-            floor = NewestTimestamp.Later(floor, range.Deletion.Timestamp);
-        }
-
-        foreach (var row in known.Rows)
-        {
-            floor = NewestTimestamp.Later(floor, FloorOf(row.Row.Span, element));
-        }
-
-        return floor;
-    }
-
-    private static WriteTimestamp FloorOf(ReadOnlySpan<byte> row, ReadOnlySpan<byte> element)
-    {
-        if (row.IsEmpty)
-        {
-            return WriteTimestamp.None;
-        }
-
-        var reader = new RowReader(row);
-        var floor = reader.RowDeletion.Timestamp;
-        while (reader.MoveNext())
-        {
-            if (reader.Part == RowPart.Collection)
-            {
-                floor = NewestTimestamp.Later(floor, reader.CollectionDeletion.Timestamp);
-            }
-            else if (reader.Part == RowPart.Element && reader.ElementKey.SequenceEqual(element))
-            {
-                floor = NewestTimestamp.Later(floor, reader.Cell.Timestamp);
-            }
-        }
-
-        return floor;
     }
 
     /// <summary>Whether the row has reached the limit on increments with request ids.</summary>
@@ -219,7 +176,7 @@ public sealed class CounterIncrements
     }
 
     /// <returns>The index of the next row's first increment.</returns>
-    private int WriteRow(int first, ReadOnlySpan<byte> known, CounterChange change, IBufferWriter<byte> destination)
+    private int WriteRow(int first, ReadOnlySpan<byte> known, WriteTimestamp deleted, CounterChange change, IBufferWriter<byte> destination)
     {
         var writer = new RowWriter(destination);
         var entryKey = _increments[first].EntryKey;
@@ -227,7 +184,7 @@ public sealed class CounterIncrements
         while (i < _increments.Count && _increments[i].EntryKey.Span.SequenceEqual(entryKey.Span))
         {
             var column = _increments[i].Column;
-            change.Begin(known, column, _hasIds);
+            change.Begin(known, column, deleted, _hasIds);
             for (var from = i; i < _increments.Count && _increments[i].Column == column && _increments[i].EntryKey.Span.SequenceEqual(entryKey.Span); i++)
             {
                 var one = _increments[i];

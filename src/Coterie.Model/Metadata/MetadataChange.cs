@@ -18,6 +18,9 @@ public abstract record MetadataChange
     /// <summary>The format level that introduced this kind of change. A cluster below that level may have nodes that cannot read the change.</summary>
     public virtual FormatLevel LeastLevel => FormatLevel.Zero;
 
+    /// <summary>Whether the change is wanted although a region may miss it, and lose writes. Only the proposer knows it.</summary>
+    public bool IgnoresAbsentNodes { get; init; }
+
     /// <summary>Prepares the change for proposal by embedding the current time, so that every node applies it identically.</summary>
     /// <param name="level">The cluster's format level; older nodes must be able to read the result.</param>
     public virtual MetadataChange At(DateTimeOffset now, FormatLevel level) => this;

@@ -46,8 +46,8 @@ internal sealed class CoordinatorRuntime : IAsyncDisposable
         _handover = new PaxosHandover(
             context, paxos, () => replica.Ranges.Receiving().Unready == 0, replica.Progress.PaxosIsHandedOver,
             node.CreateLogger<PaxosHandover>());
-        replica.Counts.Set(new CountHandler(
-            new CountingParts(context, _writes, paxos.Writes, clock, replica.Counting.Of, options.Coordinator, node.CreateLogger<CountHandler>())));
+        replica.Counts.Set(new CountHandler(new CountingParts(
+            context, _reads, _writes, paxos.Writes, clock, replica.Counting.Of, options.Coordinator, node.CreateLogger<CountHandler>())));
         var raft = new RaftCoordinators(context, replica.Groups, counters, options.Leaders, _reads, queues);
         var leaderless = new Coordinators(_reads, _writes, paxos.Writes);
         Router = new RequestRouter(context, leaderless, raft.All, paxos.Reads, new CounterCoordinator(context));

@@ -548,6 +548,7 @@ BEGIN COUNTER BATCH DELETE FROM hits WHERE page = 'x' AND day = 1; UPDATE hits S
 --
 ok
 
+@ skip in Cassandra, a batch's deletion also removes the increments that follow it
 SELECT * FROM hits WHERE page = 'x'
 --
 page text | day int | likes counter | views counter

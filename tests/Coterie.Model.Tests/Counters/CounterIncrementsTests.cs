@@ -14,6 +14,8 @@ namespace Coterie.Model.Tests.Counters;
 
 public sealed class CounterIncrementsTests
 {
+    private const long Late = 9_000_000;
+
     private static readonly byte[] Key = [0, 0, 0, 1];
     private static readonly byte[] First = [(byte)EntryKind.Row, 1];
     private static readonly byte[] Second = [(byte)EntryKind.Row, 2];
@@ -54,12 +56,24 @@ public sealed class CounterIncrementsTests
     [Fact]
     public void A_new_sum_is_later_than_the_last_and_than_deletions()
     {
-        Assert.Equal(WriteTimestamp.None, CounterIncrements.Floor(null, Own));
-        Assert.Equal(new WriteTimestamp(40), CounterIncrements.Floor(Known((First, Row((Other, 100, 50), (Own, 10, 40)))), Own));
-        Assert.Equal(new WriteTimestamp(70), CounterIncrements.Floor(Known((First, Deleted(70))), Own));
-        Assert.Equal(
-            new WriteTimestamp(80),
-            CounterIncrements.Floor(new PartitionRows { Token = default, PartitionKey = Key, PartitionDeletion = new Deletion(new WriteTimestamp(80), default) }, Own));
+        var deleted = new PartitionRows { Token = default, PartitionKey = Key, PartitionDeletion = new Deletion(new(Late), default) };
+        Assert.All([Known((First, Row((Own, 0, Late)))), Known((First, Deleted(Late))), deleted], static known =>
+        {
+            var row = Convert.FromHexString(Assert.Single(Write(known, stamp: 60, Increment((First, 1)))).Split(' ')[1]);
+            Assert.InRange(NewestTimestamp.Of(row).Microseconds, Late + 1, Late + 1_001);
+        });
+    }
+
+    [Fact]
+    public void After_a_deletion_sums_rise_with_the_clock_and_stay_below_a_deletion_in_flight()
+    {
+        var last = Late;
+        for (var clock = Late + 2_000; clock < Late + (3 * SumTimestamp.LagMicroseconds); clock += 2_000)
+        {
+            var stamp = SumTimestamp.Of(new(Late), previous: WriteTimestamp.None, new(clock)).Microseconds;
+            Assert.InRange(stamp, last + 1, Math.Max(Late + 2_002, clock - SumTimestamp.LagMicroseconds));
+            last = stamp;
+        }
     }
 
     [Fact]
@@ -121,7 +135,7 @@ public sealed class CounterIncrementsTests
         row = Merged(row, Folded(new IdFold(0, 3, new WriteTimestamp(50)), row));
         var increments = new CounterIncrements();
         increments.Add(Increment((First, 1)), new Guid(old[0].AsSpan(1), bigEndian: true));
-        var retry = Convert.FromHexString(Assert.Single(Write(Known((First, row)), increments, stamp: long.MaxValue)).Split(' ')[1]);
+        var retry = Convert.FromHexString(Assert.Single(Write(Known((First, row)), increments, stamp: long.MaxValue / 2)).Split(' ')[1]);
         Assert.Equal(16, Parts(Merged(row, retry)).Values.Sum());
     }
 
@@ -178,7 +192,8 @@ public sealed class CounterIncrementsTests
     private static List<string> Write(PartitionRows? known, CounterIncrements increments, long stamp)
     {
         var written = new ArrayBufferWriter<byte>();
-        increments.Write(known, Own, new WriteTimestamp(stamp), new CreationTime(1), Increment((First, 1)), written);
+        var clock = new WriteTimestamp(stamp + SumTimestamp.LagMicroseconds);
+        increments.Write(known, Own, clock, new CreationTime(1), Increment((First, 1)), written);
         MutationReader.Validate(written.WrittenSpan);
         var rows = new List<string>();
         var reader = new MutationReader(written.WrittenSpan);

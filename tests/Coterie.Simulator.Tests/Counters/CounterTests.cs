@@ -1,7 +1,9 @@
+using Coterie.Simulator.Client;
 using Coterie.Simulator.Faults;
 using Coterie.Simulator.Mistakes;
 using Coterie.Simulator.Runs;
 using Coterie.Simulator.Tests.Runs;
+using Coterie.Simulator.Workloads;
 
 namespace Coterie.Simulator.Tests.Counters;
 
@@ -11,13 +13,14 @@ public sealed class CounterTests
     private const string TooLittle = "too little";
     private const string TooMuch = "too much";
     private static readonly CounterRun Faulty = new();
+    private static readonly CounterRun FaultyAtOne = new() { Workload = AtOne(new()) };
     private static readonly CounterRun FiveNodes = new() { Cluster = new() { Nodes = 5 } };
 
     /// <summary>Nodes forget their data losses and serve reads that they should refuse, so only final values are checked.</summary>
     private static readonly CounterRun ForgottenLosses = CounterRun.LostStores with
     {
         Cluster = CounterRun.LostStores.Cluster with { Engine = static engine => new ForgetfulEngine(engine, "losses/") },
-        Workload = CounterRun.LostStores.Workload with { JudgesReads = false },
+        Workload = AtOne(CounterRun.LostStores.Workload),
     };
 
     [Fact]
@@ -31,6 +34,9 @@ public sealed class CounterTests
 
     [Fact]
     public void Non_replica_coordinators_forward_increments() => FiveNodes.MustHold(8);
+
+    [Fact]
+    public void Under_faults_a_deleted_counter_starts_from_zero() => (Faulty with { Workload = new() { Deletes = true } }).MustHold(8);
 
     [Fact]
     public void Lost_stores_lose_no_count() => CounterRun.LostStores.MustHold(5, "fault: emptied");
@@ -48,19 +54,31 @@ public sealed class CounterTests
     public void Ids_count_once_while_the_replication_changes() => MemberRuns.CounterIds.MustHold(8);
 
     /// <summary>
-    /// An increment whose id was folded away counts twice only if it is retried on a replica that missed the id's tombstone. So links are
-    /// cut often, and clients retry soon.
+    /// An increment whose id was folded away counts twice only if its retry does not see the id's tombstone, and is stamped above it. That
+    /// takes a retry at ONE, seconds later, on a replica that has missed the fold. Random faults rarely produce it.
     /// </summary>
-    [Fact]
-    public void Ids_forgotten_while_clients_still_retry_are_found()
-    {
-        var run = CounterRun.Insisting with
+    [Theory]
+    [InlineData(0, true)]
+    [InlineData(60, false)]
+    public void Ids_forgotten_while_clients_still_retry_are_found(int keptSeconds, bool countsTwice) => Script.Run(
+        new() { Configure = options => CounterRun.Kept(options, TimeSpan.FromSeconds(keptSeconds)) },
+        script =>
         {
-            Faults = CounterRun.Insisting.Faults with { Cut = 12, CutOneWay = 20 },
-            Workload = CounterRun.Insisting.Workload with { Clients = 12, RequestTimeout = TimeSpan.FromMilliseconds(300) },
-        };
-        (run with { Cluster = run.Cluster with { Configure = static options => CounterRun.Kept(options, TimeSpan.Zero) } }).MustBeFound(run, 20, TooLittle, TooMuch);
-    }
+            script.Must(
+                "CREATE KEYSPACE k WITH replication = {'class': 'NetworkTopologyStrategy', 'dc1': 3}",
+                "CREATE TABLE k.n (k int PRIMARY KEY, n counter)");
+            var increments = Enumerable.Range(1, 100).Select(static id =>
+                new CqlRequest("UPDATE k.n SET n = n + 1 WHERE k = 0", RegisterWorkloadOptions.One) { Id = new(id, 0, 0, new byte[8]) });
+            script.CutOff(script.Cluster.Nodes[2]);
+            foreach (var node in (int[])[0, 2])
+            {
+                script.Wait(20);
+                increments.ToList().ForEach(increment => script.Must(increment, node));
+            }
+
+            script.Cluster.Simulation.Network.HealAll();
+            Assert.Equal(countsTwice, script.Longs("SELECT n FROM k.n WHERE k = 0", RegisterWorkloadOptions.All) is not [100]);
+        });
 
     [Fact]
     public void An_increment_based_on_a_stale_sum_is_found() =>
@@ -68,7 +86,8 @@ public sealed class CounterTests
 
     [Fact]
     public void An_increment_acknowledged_before_it_is_locally_durable_is_found() =>
-        (Faulty with { Cluster = new() { Engine = static engine => new EarlyAcknowledgement(engine) } }).MustBeFound(Faulty, 60, TooLittle, TooMuch);
+        (FaultyAtOne with { Cluster = new() { Engine = static engine => new EarlyAcknowledgement(engine) } })
+            .MustBeFound(FaultyAtOne, 60, TooLittle, TooMuch);
 
     [Fact]
     public void An_identity_that_outlives_its_store_is_found() =>
@@ -78,4 +97,8 @@ public sealed class CounterTests
     [Fact]
     public void An_increment_that_two_replicas_count_is_found() =>
         (FiveNodes with { Cluster = FiveNodes.Cluster with { Tampering = static _ => FrameMistakes.CountsAreDenied() } }).MustBeFound(FiveNodes, 10, TooLittle, TooMuch);
+
+    /// <summary>At QUORUM, the other replicas' rows hide most mistakes in the counting replica's own.</summary>
+    private static CounterWorkloadOptions AtOne(CounterWorkloadOptions workload) =>
+        workload with { Level = RegisterWorkloadOptions.One, JudgesReads = false };
 }

@@ -81,7 +81,11 @@ internal sealed class Features(SwarmPlan plan, SeededRandom random, BackupSchedu
         Feature.Counters => new CounterRun
         {
             Replication = Replication,
-            Workload = new() { Clients = Clients, ThinkTime = ThinkTime, RetryFor = TimeSpan.FromSeconds(random.Chance(0.5) ? 4 : 0) },
+            Workload = random.NextDouble() switch
+            {
+                < 0.5 => new() { Clients = Clients, ThinkTime = ThinkTime, RetryFor = TimeSpan.FromSeconds(4) },
+                var other => new() { Clients = Clients, ThinkTime = ThinkTime, Deletes = other < 0.85 },
+            },
         },
         Feature.Carts => new CartRun { Replication = Replication, Workload = new() { Devices = Clients, ThinkTime = ThinkTime } },
         Feature.Collections => new CollectionRun

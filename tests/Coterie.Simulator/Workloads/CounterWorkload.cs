@@ -16,6 +16,7 @@ public sealed class CounterWorkload
     private readonly CounterWorkloadOptions _options;
     private readonly SeededRandom _random;
     private readonly CounterHistory _history = new();
+    private readonly CounterResets _resets;
 
     public CounterWorkload(Simulation simulation, IReadOnlyList<IPEndPoint> nodes, CounterWorkloadOptions options)
     {
@@ -23,6 +24,7 @@ public sealed class CounterWorkload
         _options = options;
         _random = simulation.RandomStream("counter workload");
         Clients = new ClientPool(simulation, nodes, _random, options.Clients, network: 7);
+        _resets = new CounterResets(Clients, _random, options, firstKey: options.Partitions);
     }
 
     public ClientPool Clients { get; }
@@ -36,6 +38,7 @@ public sealed class CounterWorkload
 
     public void Start() => Clients.Start((connection, number) => _random.NextDouble() switch
     {
+        _ when _options.Deletes && _random.Chance(0.5) => _resets.ActAsync(connection),
         < 0.25 => ReadAsync(connection, _random.Next(_options.Partitions)),
         < 0.90 => AddAsync(connection, number, 1),
         _ => AddAsync(connection, number, _random.Next(2, 5)),
@@ -55,7 +58,7 @@ public sealed class CounterWorkload
     }
 
     /// <returns>A description of the violation, or null if there is none.</returns>
-    public string? Check() => Clients.Wrong ?? _history.Check();
+    public string? Check() => Clients.Wrong ?? _history.Check() ?? _resets.Wrong;
 
     private static string Select(int partition) => $"SELECT r, n FROM {Table} WHERE k = {partition}";
 
@@ -85,7 +88,7 @@ public sealed class CounterWorkload
 
     private async Task<CqlAnswer> InsistAsync(CqlClient connection, int number, string text)
     {
-        var request = new CqlRequest(text, RegisterWorkloadOptions.Quorum);
+        var request = new CqlRequest(text, _options.Level);
         if (_options.RetryFor == TimeSpan.Zero)
         {
             return await Clients.QueryAsync(connection, request, _options.RequestTimeout);

@@ -13,6 +13,12 @@ public sealed record CounterWorkloadOptions
     /// <summary>How long a client retries an unanswered increment with the same id. Zero means no ids and no retries.</summary>
     public TimeSpan RetryFor { get; init; }
 
+    /// <summary>Whether half of the requests go to counters that are also deleted (<see cref="CounterResets"/>).</summary>
+    public bool Deletes { get; init; }
+
+    /// <summary>The consistency level of increments. Below QUORUM, only the final values can be checked.</summary>
+    public ushort Level { get; init; } = RegisterWorkloadOptions.Quorum;
+
     public TimeSpan RequestTimeout { get; init; } = TimeSpan.FromSeconds(5);
 
     public TimeSpan ThinkTime { get; init; } = TimeSpan.FromMilliseconds(50);

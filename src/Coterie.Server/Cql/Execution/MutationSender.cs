@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using Coterie.Coordinator;
 using Coterie.Coordinator.Writes;
 using Coterie.Model.Consistency;
+using Coterie.Model.Mutations;
 using Coterie.Model.Time;
 using Coterie.Protocol;
 using Coterie.Server.Cql.Connections;
@@ -26,8 +27,8 @@ internal sealed class MutationSender(CqlServices services)
     }
 
     /// <summary>
-    /// Applies the request's counter increments, then its deletions, which are later and take precedence. Increments are never resent, even
-    /// if the deletions fail or are repeated.
+    /// Applies the request's deletions of counters, then its increments, which are never resent. A batch has lost the increments that its
+    /// later statements delete (<see cref="Coterie.Cql.Plans.MutationSet"/>).
     /// </summary>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))]
     public async ValueTask WriteCountersAsync(ClientRequest request, CompiledStatement compiled)
@@ -37,14 +38,14 @@ internal sealed class MutationSender(CqlServices services)
             throw ClientErrorException.Invalid($"Consistency level ANY is not supported for counter table {request.Mutations.Table(0).Name}: a counter update cannot be stored as a hint");
         }
 
-        var outcome = await WriteSomeAsync(request, compiled, increments: true);
+        var outcome = await WriteSomeAsync(request, compiled, increments: false);
+        outcome = await ExceedNewerAsync(
+            outcome, request, compiled, static (self, request, compiled) => self.WriteSomeAsync(request, compiled, increments: false));
         if (outcome.Outcome.IsSuccess)
         {
-            var hasCounted = outcome.Outcome.Required > 0;
-            outcome = await WriteSomeAsync(request, compiled, increments: false);
-            outcome = await ExceedNewerAsync(
-                outcome, request, compiled, static (self, request, compiled) => self.WriteSomeAsync(request, compiled, increments: false));
-            outcome = hasCounted ? outcome.AsPossiblyApplied : outcome;
+            var hasDeleted = outcome.Outcome.Required > 0;
+            var counted = await WriteSomeAsync(request, compiled, increments: true);
+            outcome = counted.Outcome.IsSuccess ? outcome : hasDeleted ? counted.AsPossiblyApplied : counted;
         }
 
         Finish(request, outcome, WriteType.Counter, compiled);
@@ -76,7 +77,8 @@ internal sealed class MutationSender(CqlServices services)
         var some = new List<WriteRequest>(1);
         for (var i = 0; i < request.Mutations.Count; i++)
         {
-            if (request.Mutations.IsIncrement(i) == increments)
+            // Later deletions of the batch may have removed all increments of a partition.
+            if (request.Mutations.IsIncrement(i) == increments && new MutationReader(request.Mutations.Encoded(i).Span).MoveNext())
             {
                 some.Add(RequestOf(request, compiled, i));
             }

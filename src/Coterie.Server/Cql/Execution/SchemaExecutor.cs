@@ -20,30 +20,14 @@ internal sealed class SchemaExecutor(CqlServices services)
             throw ClientErrorException.Invalid($"{plan.Keyspace} keyspace is not user-modifiable.");
         }
 
-        var atRisk = plan.IgnoresAbsentNodes ? null : AbsentQuorums.KeyspaceAtRisk(services.Metadata.Current, plan.Change);
-        if (atRisk is not null && AbsentQuorums.Find(services.Cluster, atRisk, services.Cluster.Liveness.IsAlive) is { } absent)
-        {
-            throw ClientErrorException.Invalid(
-                $"These nodes cannot be reached, and may still acknowledge writes to the old table, which would be lost: {absent}. "
-                + AbsentQuorums.Waiver);
-        }
-
         await PrepareBreakAsync(plan.Change);
-        var result = await services.Metadata.ChangeSchemaAsync(Owned(request, plan.Change), services.Stopping);
+        var wanted = Owned(request, plan.Change) with { IgnoresAbsentNodes = plan.IgnoresAbsentNodes };
+        var result = await services.Metadata.ChangeSchemaAsync(wanted, services.Stopping);
         ThrowIfRefused(result.Outcome, plan);
         if (plan.Change is AlterTable { StartsFeed: true } && result.Warning is { } unconfirmed)
         {
             throw new MetadataUnavailableException(
                 $"The feed is on, but may miss writes through nodes that have not confirmed that. Repeat the statement until it succeeds. {unconfirmed}");
-        }
-
-        // Nodes that were cut off a moment ago are noticed only while the change is announced.
-        if (atRisk is not null && result.Warning is not null
-            && AbsentQuorums.Find(services.Cluster, atRisk, services.Cluster.Liveness.IsHealthy) is { } late)
-        {
-            throw new MetadataUnavailableException(
-                $"The change is made, but these nodes may still acknowledge writes to the old table, which would be lost: {late}. "
-                + "Do not write to the table until they are back or switched off");
         }
 
         string?[] warnings = [plan.Warning, Shortage(result.Outcome.Metadata, plan.Change), result.Warning];
