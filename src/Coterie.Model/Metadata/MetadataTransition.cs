@@ -60,7 +60,7 @@ public static class MetadataTransition
         outcome = outcome with { Metadata = TableIds.Retire(metadata, outcome.Metadata) };
         if (outcome.Changed)
         {
-            outcome = outcome with { Metadata = LossTransition.Follow(outcome.Metadata, change, metadata.NextStorageId) };
+            outcome = outcome with { Metadata = LossTransition.Follow(metadata, outcome.Metadata, change) };
         }
 
         // Refuse a change that makes the metadata too large for nodes to load at their next start. Below format level 4 the check is skipped, because

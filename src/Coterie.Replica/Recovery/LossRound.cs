@@ -13,8 +13,6 @@ namespace Coterie.Replica.Recovery;
 /// <summary>The decisions of one round of the <see cref="LossReporter"/>. It does no I/O.</summary>
 internal sealed class LossRound(ClusterMetadata metadata, NodeId self)
 {
-    private readonly Lazy<HashSet<StorageId>> _inUse = new(() => [.. metadata.TablesInUse.Select(static table => table.StorageId)]);
-
     /// <summary>The losses that the cluster has not recorded yet.</summary>
     public List<RangeLoss> Added { get; } = [];
 
@@ -24,7 +22,7 @@ internal sealed class LossRound(ClusterMetadata metadata, NodeId self)
     {
         if (state.RangeStateOf(group, self) == RangeState.Lost && trustsRecords)
         {
-            if (!_inUse.Value.Contains(table) || metadata.HasLoss(LossKind.Accepted, table, group.Present))
+            if (metadata.HasLoss(LossKind.Accepted, table, group.Present))
             {
                 return now => now.RangeStateOf(group, self) == RangeState.Lost ? now.Completed(group) : now;
             }
@@ -50,15 +48,15 @@ internal sealed class LossRound(ClusterMetadata metadata, NodeId self)
         return null;
     }
 
-    /// <summary>Whether this node's lost store is no longer awaited: all ranges are back, or the loss of one is accepted.</summary>
+    /// <summary>Whether this node's lost store is no longer awaited: all ranges are back, or a table in use goes on without it.</summary>
     public bool EndsStandIn(List<HeldRange> held) =>
         held.TrueForAll(static range => range.State is RangeState.Complete or RangeState.Filling)
-        || held.Exists(range => range.State == RangeState.Lost && _inUse.Value.Contains(range.Table)
+        || held.Exists(range => range.State == RangeState.Lost && metadata.TablesInUse.Any(table => table.StorageId == range.Table)
             && metadata.HasLoss(LossKind.Accepted, range.Table, range.Group.Present));
 
     /// <summary>Notes a Raft group that has lost its rows. All its tables fail, also new ones, since they share its log.</summary>
     public void FollowLostGroup(ReplicaGroup group, IEnumerable<StorageId> tables) => AddLost(
-        group, tables.Where(table => _inUse.Value.Contains(table) && !metadata.HasLoss(LossKind.Accepted, table, group.Present)));
+        group, tables.Where(table => !metadata.HasLoss(LossKind.Accepted, table, group.Present)));
 
     /// <summary>The parts of the records of lost ranges in which all of this node's copies are complete again.</summary>
     /// <param name="unled">The Raft groups without a leader. Stores that are put back need the records in order to vote.</param>

@@ -59,7 +59,7 @@ internal sealed class RecoveryPlan
     /// <summary>The entry that accepts the loss of the tables that the report lists as lost; null if it would change nothing.</summary>
     public ChangeLosses? Acceptance()
     {
-        var tables = LostKeyspaces().Where(_metadata.Keyspaces.ContainsKey).SelectMany(name => _metadata.Keyspaces[name].TablesInUse);
+        var tables = LostKeyspaces().SelectMany(name => _metadata.Stored[name].Tables.Values);
         var lost = _metadata.Nodes.Keys.Except(_reports.Keys.Except(_emptied));
         var change = new ChangeLosses([new(LossKind.Accepted, [.. lost], [.. tables.Select(static table => table.StorageId.Value)])], []);
         return _metadata.FormatLevel >= change.LeastLevel && MetadataTransition.Apply(_metadata, change).Changed ? change : null;
@@ -97,7 +97,7 @@ internal sealed class RecoveryPlan
     private IEnumerable<string> LostKeyspaces()
     {
         var empty = _sources.Where(source => !source.HasCopy && !IsInParent(source)).Select(static source => source.Group);
-        return _layout.KeyspacesOf(empty).Union(_metadata.Keyspaces.Values.Where(HasLostRange).Select(static one => one.Name));
+        return _layout.KeyspacesOf(empty).Union(_metadata.Stored.Values.Where(HasLostRange).Select(static one => one.Name));
     }
 
     private bool IsInParent(GroupSource source) => _layout.Groups[source.Group] is { HasBegun: false, Parent.Group: var parent }

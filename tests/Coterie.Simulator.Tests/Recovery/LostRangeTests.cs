@@ -1,4 +1,5 @@
 using Coterie.Dynamo.Tables;
+using Coterie.Model.Metadata.Drops;
 using Coterie.Model.Metadata.Losses;
 using Coterie.Simulator.Checkers;
 using Coterie.Simulator.Client;
@@ -134,8 +135,24 @@ public sealed class LostRangeTests
         script.Wait(2);
 
         // The old rows can still be brought back, and would then lack some.
-        var loss = Assert.Single(script.Cluster.Newest.Losses);
+        var loss = Assert.Single(script.Cluster.Newest.Losses, static loss => loss.Kind != LossKind.Accepted);
         Assert.Equal((LossKind.Quorum, lost.Value), (loss.Kind, loss.Tables.Single()));
+    });
+
+    [Theory]
+    [InlineData(Leaderless)]
+    [InlineData(LeaderBased)]
+    public void A_table_that_was_dropped_before_waits_for_its_store(string kind) => Run(Nodes(3), 1, kind, static script =>
+    {
+        script.Must("DROP KEYSPACE r");
+        var volumes = script.Unmount(2);
+        script.Wait(20);
+        script.Mount(volumes);
+
+        var dropped = Assert.Single(script.Cluster.Newest.DroppedKeyspaces.Keys);
+        Assert.True(SimulatedCluster.TryChange(script.Cluster.Nodes[0], new UndropKeyspace(dropped, "r")));
+        script.Await(() => script.Cluster.Nodes[0].Node!.Metadata.Keyspaces.ContainsKey("r"));
+        Assert.Equal(Below(RowCount), script.KeysOf("r"));
     });
 
     /// <summary>The other ranges of these nodes have lost one copy or two.</summary>

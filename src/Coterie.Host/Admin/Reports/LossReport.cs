@@ -9,7 +9,7 @@ namespace Coterie.Host.Admin;
 /// <param name="Tables">The tables, as <c>keyspace.table</c>.</param>
 public sealed record LossReport(bool HasNoCopy, IReadOnlyList<string> Nodes, IReadOnlyList<string> Tables)
 {
-    /// <summary>The losses of the tables that are in use. Those that several replicas have recorded are listed once.</summary>
+    /// <summary>The losses that are not accepted. Those that several replicas have recorded are listed once.</summary>
     internal static List<LossReport> AllOf(ClusterMetadata metadata) =>
     [
         .. from loss in metadata.Losses
@@ -26,8 +26,10 @@ public sealed record LossReport(bool HasNoCopy, IReadOnlyList<string> Nodes, IRe
 
     internal static LossReport Of(RangeLoss loss, ClusterMetadata metadata)
     {
-        // An internal table is named only if nothing else is lost, since it can keep a Raft group from starting.
-        var tables = metadata.TablesInUse.Where(table => loss.Tables.Contains(table.StorageId.Value)).ToList();
+        // A dropped table matters only while its store is awaited. An internal table is named only if nothing else is lost, since it can
+        // keep a Raft group from starting.
+        var tables = (loss.Kind == LossKind.AllCopies ? metadata.StoredTables : metadata.TablesInUse)
+            .Where(table => loss.Tables.Contains(table.StorageId.Value)).ToList();
         var named = tables.FindAll(static table => table.PartOf is not null || !table.IsCompanion()) is [_, ..] visible ? visible : tables;
         return new LossReport(
             loss.Kind == LossKind.AllCopies,

@@ -9,7 +9,7 @@ internal static class LossTransition
 {
     public static ChangeOutcome Apply(ClusterMetadata metadata, ChangeLosses change)
     {
-        var next = change.Added.Aggregate(change.Ended.Aggregate(metadata, End), Add);
+        var next = change.Added.Aggregate(change.Ended.Aggregate(metadata, Without), Add);
         next = Pruned(next);
         return next.Losses.Length > Limits.LossesMax
             ? ChangeOutcome.Refused(metadata, ChangeRefusal.LimitReached, $"The cluster has recorded {Limits.LossesMax} losses already")
@@ -19,10 +19,9 @@ internal static class LossTransition
 
     /// <summary>
     /// Follows any other change. An acceptance ends when one of its nodes loses its copies again. Removing a node for good accepts the
-    /// loss, since the operator has confirmed it; replacing one does not, since nobody was asked.
+    /// loss, since the operator has confirmed it; replacing one does not, since nobody was asked. Nodes that are gone never had new tables.
     /// </summary>
-    /// <param name="firstNew">The least storage id that the change may have given. Nodes that are gone never had such a table.</param>
-    public static ClusterMetadata Follow(ClusterMetadata metadata, MetadataChange change, uint firstNew)
+    public static ClusterMetadata Follow(ClusterMetadata before, ClusterMetadata metadata, MetadataChange change)
     {
         if (metadata.FormatLevel < RangeLoss.Since)
         {
@@ -34,9 +33,11 @@ internal static class LossTransition
         {
             Losses = metadata.Losses.RemoveAll(loss => loss.Kind == LossKind.Accepted && Voids(change, loss, gone)),
         };
+        next = AcceptDropped(before, next);
         if (!gone.IsEmpty && next.Losses.Length < Limits.LossesMax)
         {
-            next = Add(next, new RangeLoss(LossKind.Accepted, gone, [.. StoredTables(metadata).Where(table => table >= firstNew)]));
+            var created = StoredTables(metadata).Where(table => table >= before.NextStorageId);
+            next = Add(next, new RangeLoss(LossKind.Accepted, gone, [.. created]));
             next = change switch
             {
                 RemoveNode { IsGone: true } removal => Add(next, Removed(next, removal.Node)),
@@ -82,11 +83,18 @@ internal static class LossTransition
         return metadata with { Losses = losses };
     }
 
-    /// <summary>A dropped table keeps a record, because it lacks rows if it is brought back.</summary>
-    private static ClusterMetadata End(ClusterMetadata metadata, RangeLoss ended)
+    /// <summary>Dropping a table accepts its recorded loss. It keeps a record, because it lacks rows if it is brought back.</summary>
+    private static ClusterMetadata AcceptDropped(ClusterMetadata before, ClusterMetadata after)
     {
-        var dropped = ended.Tables.Except(metadata.TablesInUse.Select(static table => table.StorageId.Value));
-        return Add(Without(metadata, ended), new RangeLoss(LossKind.Quorum, ended.Nodes, dropped));
+        foreach (var loss in after.Losses.Where(static loss => loss.Kind == LossKind.AllCopies))
+        {
+            var dropped = loss.Tables.Intersect(InUse(before).Except(InUse(after)));
+            after = Add(Add(after, new(LossKind.Accepted, loss.Nodes, dropped)), new(LossKind.Quorum, loss.Nodes, dropped));
+        }
+
+        return after;
+
+        static IEnumerable<uint> InUse(ClusterMetadata metadata) => metadata.TablesInUse.Select(static table => table.StorageId.Value);
     }
 
     private static ClusterMetadata Without(ClusterMetadata metadata, RangeLoss part) => metadata with

@@ -6,9 +6,9 @@ public enum GroupLoss : byte
     /// <summary>The member remembers the group's past, or the group had no rows before the loss.</summary>
     None = 0,
 
-    /// <summary>The group's past is forgotten, but its tables were dropped, or an operator has accepted their loss.</summary>
+    /// <summary>The group's past is forgotten, but it has no tables, or their loss is accepted.</summary>
     GivenUp = 1,
 
-    /// <summary>The group's past is forgotten, with the rows of tables that are in use.</summary>
+    /// <summary>The group's past is forgotten, with the rows of its tables.</summary>
     Rows = 2,
 }

@@ -86,8 +86,7 @@ public sealed class GroupTables(IMetadataView metadata, ReplicaMaps maps)
         // Until the loss of the store is recorded, even the next table counts as emptied, and an acceptance may be of an earlier loss.
         var isRecorded = !wasEmptied(new StorageId(current.NextStorageId));
         var lost = TablesOf(group.Id).FindAll(table => wasEmptied(table));
-        var kept = current.TablesInUse.Select(static table => table.StorageId).Intersect(lost);
-        return kept.Any(table => !isRecorded || !current.HasLoss(LossKind.Accepted, table, group.Present)) ? GroupLoss.Rows
+        return lost.Exists(table => !isRecorded || !current.HasLoss(LossKind.Accepted, table, group.Present)) ? GroupLoss.Rows
             : lost.Count > 0 || (wasEmptied(default) && !CanStartEmpty(group.Roster)) ? GroupLoss.GivenUp
             : GroupLoss.None;
 
