@@ -57,7 +57,7 @@ internal sealed class RowFilters
         return
         [
             .. from test in indexed.Count > 0 ? indexed : ofCells
-               orderby test.Ranges is [{ IsSingle: true }] descending
+               orderby test.IsOfOneValue descending
                select _tests.FindAll(other => other.Kind != ColumnKind.Regular || ReferenceEquals(other, test)),
         ];
     }

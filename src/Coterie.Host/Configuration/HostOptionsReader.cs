@@ -131,7 +131,7 @@ public static class HostOptionsReader
         var neighbours = settings.Number("Storage:NodesOnMachine", 1, 1, NodesOnMachineMax);
         var onDisk = settings.Number("Storage:NodesOnDisk", 1, 1, NodesOnMachineMax);
         var isLocalOneLiteral = settings.Boolean("Cql:LiteralLocalOne", false);
-        var allowsAnyTimestamp = settings.Boolean("Cql:AllowAnyTimestamp", false);
+        var allowsAnyTimestamp = settings.Boolean(Model.Time.TimestampLimits.Setting, false);
         var slow = settings.Length("Cql:SlowAfter", TimeSpan.FromMilliseconds(500), TimeSpan.Zero, TimeSpan.FromMinutes(10));
         var blockCache = settings.Bytes("Storage:BlockCache", CacheSizes.BlockCache(neighbours), 1L << 20, 1L << 40);
         var rowCache = settings.Bytes("Storage:RowCache", CacheSizes.RowCache(neighbours), 0, 1L << 40);

@@ -66,6 +66,9 @@ public sealed record RowFilter(ColumnKind Kind, ushort Column, TestedPart Part, 
     private const byte UpperFlag = 4;
     private const byte IncludesUpperFlag = 8;
 
+    /// <summary>Whether the filter matches a single value, whose rows are adjacent in an index.</summary>
+    public bool IsOfOneValue => Ranges is [{ IsSingle: true }];
+
     /// <summary>Whether both filters restrict the same single value of a row, rather than any of several elements.</summary>
     public bool RestrictsSameValue(RowFilter other) => Kind == other.Kind && Column == other.Column && Part == other.Part
         && (Part == TestedPart.Value || (Part == TestedPart.Entry && Key.Span.SequenceEqual(other.Key.Span)));

@@ -38,7 +38,7 @@ internal sealed class IndexReader
     /// <returns>False if no index applies or is selective enough; nothing was read then.</returns>
     public bool TryRead(in ReadCommandReader command, TableIndexes indexes, IReadOnlyList<RowFilter> tests, RowFilterEvaluator tester)
     {
-        foreach (var test in tests.OrderByDescending(IndexSearch.IsOfOneValue))
+        foreach (var test in tests.OrderByDescending(static test => test.IsOfOneValue))
         {
             foreach (var index in indexes.Columns)
             {

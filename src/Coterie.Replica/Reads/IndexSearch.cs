@@ -26,9 +26,6 @@ internal sealed class IndexSearch(ReadSource source)
     private readonly PooledBuffer _from = new();
     private readonly PooledBuffer _to = new();
 
-    /// <summary>Whether the filter matches a single value, whose rows are adjacent in an index.</summary>
-    public static bool IsOfOneValue(RowFilter test) => test.Ranges is [{ IsSingle: true }];
-
     /// <param name="wanted">The search ends with the partition that brings it to this many rows.</param>
     /// <param name="isAll">True if there are no more matches in the command's range.</param>
     /// <returns>The keys; null if there are so many that the index does not help.</returns>
@@ -37,7 +34,7 @@ internal sealed class IndexSearch(ReadSource source)
         WriteBounds(command);
         var places = new List<byte[]>();
         isAll = true;
-        if (IsOfOneValue(test))
+        if (test.IsOfOneValue)
         {
             index.WriteValue(test.Key.Span, test.Ranges[0].Lower!.Value.Span, _lower);
             var value = _lower.Length;

@@ -269,6 +269,11 @@ public sealed record SwarmRun : ClusterRun
         // Checks reset the sums of Merkle leaves, so half of the seeds run without them.
         options = plan.Seed % 2 == 0 ? Hurried.LeafChecks(options, 2 * RepairInterval) : options;
         options = plan.Limits.Aggregate(options, static (node, small) => SmallLimits.Apply(node, small.Limit, small.Size));
+
+        // While all clocks are right, the limits on timestamps must refuse nothing.
+        var hasWrongClocks = plan.Has(Layout.ClocksApart)
+            || plan.HasAny(FaultKind.ClockStep, FaultKind.FreezeClock, FaultKind.ClockAhead, FaultKind.WrongClock, FaultKind.SickNode);
+        options = options with { AllowsAnyTimestamp = hasWrongClocks };
         options = plan.Has(Layout.PeriodicSync) ? options with { Writer = options.Writer with { Sync = SyncMode.Periodic } } : options;
         return plan.Has(Layout.ClocksApart) ? OwnClocks.Follow(options) : options;
     }

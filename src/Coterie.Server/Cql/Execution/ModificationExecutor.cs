@@ -38,7 +38,8 @@ internal sealed class ModificationExecutor(CqlServices services, ConditionalExec
     {
         var plan = (ModificationPlan)compiled.Plan;
         var keyspace = KeyspaceOf(compiled);
-        LeaderBasedRules.CheckStatement(keyspace, plan.GivesTimestamp(values));
+        var givesTimestamp = plan.GivesTimestamp(values);
+        LeaderBasedRules.CheckStatement(keyspace, givesTimestamp);
         CqlServices.CheckTimeOfWrite(request.Parameters, plan.Table);
         var now = services.Time.GetUtcNow();
         values.BeginExecution(now);
@@ -57,7 +58,7 @@ internal sealed class ModificationExecutor(CqlServices services, ConditionalExec
             (prior ??= []).AddRange(outcome.Partitions);
         }
 
-        stamp = stamp with { IsLimited = IsLimited(request, compiled, stamp.IsGiven || plan.GivesTimestamp(values)) };
+        stamp = stamp with { IsLimited = IsLimited(request, compiled, stamp.IsGiven || givesTimestamp) };
         Append(request, plan, values, stamp, (IReadOnlyList<PartitionRows>?)prior ?? []);
         return true;
     }
