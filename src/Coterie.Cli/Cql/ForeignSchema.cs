@@ -76,13 +76,16 @@ internal static partial class ForeignSchema
     public static string Reason(string name) =>
         Foreign.Contains(name) ? StorageReason(name) : "Coterie has no such option; check whether your application needs it";
 
+    /// <inheritdoc cref="AsksForProtection"/>
+    public static bool IsProtection(string name, string value) => AsksForProtection().IsMatch($"{name} {value}");
+
     private static string StorageReason(string option) => option.Contains("encrypt", StringComparison.OrdinalIgnoreCase)
         ? "Coterie does not encrypt its files"
         : "it concerns only another database's storage";
 
     private static (Clause Option, string Reason)? Choose(List<Clause> options, string error, bool omitsUnknown)
     {
-        if (!omitsUnknown && options.Find(static option => AsksForProtection().IsMatch($"{option.Name} {option.Value}")) is { } protection)
+        if (!omitsUnknown && options.Find(static option => IsProtection(option.Name, option.Value)) is { } protection)
         {
             throw new CqlErrorException(
                 (int)ErrorCode.Configuration,

@@ -4,6 +4,7 @@ using System.Net;
 using Coterie.Cli.Cql;
 using Coterie.Cli.Dev;
 using Coterie.Cli.Migrate.Links;
+using Coterie.Cli.Migrate.Rows;
 using Coterie.Clients.Cql;
 using Coterie.Host.Start;
 using Coterie.Tools.Copy;
@@ -51,10 +52,15 @@ internal static class MigrateCommand
             HelpName = "FILE",
             DefaultValueFactory = _ => "coterie-migrate.state",
         };
+        var hidden = new Option<HiddenTimeToLive?>("--collection-ttl")
+        {
+            Description = "For Cassandra before 5.0: whether a collection expires with the other values of its row, or never",
+            HelpName = "row|none",
+        };
         var verify = new Option<bool>("--verify") { Description = "Copy nothing, only compare" };
         var command = new Command("migrate", "Copy the schema and rows of a running Cassandra cluster; repeat until the application has moved")
         {
-            from, user, password, to, keyspaces, skipped, replication, rate, parallel, state, verify,
+            from, user, password, to, keyspaces, skipped, replication, rate, parallel, state, hidden, verify,
         };
         var target = new ServerOptions("to-");
         target.AddTo(command);
@@ -64,6 +70,7 @@ internal static class MigrateCommand
                 Factors(result.GetValue(replication)!), result.GetValue(rate), result.GetValue(parallel), result.GetValue(state)!, result.GetValue(verify))
             {
                 SkippedTables = result.GetValue(skipped)!,
+                HiddenTimeToLive = result.GetValue(hidden),
             },
             () => target.Read(result),
             cancellationToken));

@@ -1,3 +1,5 @@
+using Coterie.Cli.Migrate.Rows;
+
 namespace Coterie.Cli.Migrate;
 
 /// <summary>The command-line options of <c>coterie migrate</c>.</summary>
@@ -13,4 +15,7 @@ internal sealed record MigrateSettings(
 {
     /// <summary>The tables that may be left behind, as <c>keyspace.table</c>. Any other that is not copied makes the run fail.</summary>
     public IReadOnlyList<string> SkippedTables { get; init; } = [];
+
+    /// <summary>Null if the user has not chosen.</summary>
+    public HiddenTimeToLive? HiddenTimeToLive { get; init; }
 }

@@ -40,10 +40,10 @@ internal sealed class Migration(MigrateSettings settings, MigrationLinks links, 
         }
 
         schema = schema with { Tables = [.. schema.Tables.ExceptBy(settings.SkippedTables, static table => table.FullName)] };
-        var masks = await ColumnMasks.CheckAsync(_source, links.Source.Credentials?.User, schema, cancellationToken);
+        schema = await ColumnMasks.CheckAsync(_source, links.Source.Credentials?.User, schema, cancellationToken);
         var copy = new SchemaCopy(_target, new ReplicationFit(target.Datacenters, settings.Replication));
         var found = settings.VerifyOnly ? await copy.MatchAsync(schema, mayAddColumns: false, cancellationToken) : await copy.ApplyAsync(schema, cancellationToken);
-        output.ShowPlan(source, target, found.Count, [.. copy.Skipped, .. masks]);
+        output.ShowPlan(source, target, found.Count, copy.Skipped);
         var tables = new List<TableCopy>();
         foreach (var (table, targetId) in found)
         {
@@ -120,7 +120,8 @@ internal sealed class Migration(MigrateSettings settings, MigrationLinks links, 
                 var notes = progress.CopiedRowsPath(table.Progress, range);
                 await (table.Shape.IsLeaderBased
                     ? new LeaderRangeCopy(links, writer, table, CopiedRows.Open(notes), tally, time).RunAsync(range, token)
-                    : new RangeCopy(links, writer, table, progress.State.CopiedUpTo, tally).RunAsync(range, notes, token));
+                    : new RangeCopy(links, writer, table, progress.State.CopiedUpTo, tally) { HiddenTimeToLive = settings.HiddenTimeToLive }
+                        .RunAsync(range, notes, token));
                 progress.Finish(table.Progress, range);
             }, cancellationToken));
 

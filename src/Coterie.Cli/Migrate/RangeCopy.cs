@@ -16,6 +16,8 @@ internal sealed class RangeCopy(MigrationLinks links, CqlWriter writer, TableCop
 {
     private const int ChangesAtOnce = 500;
 
+    public HiddenTimeToLive? HiddenTimeToLive { get; init; }
+
     /// <summary>Whether write times cannot tell the copied rows from the target's own.</summary>
     private bool NotesEachRow => table.Progress.HadRows || table.Shape.IsAddWins;
 
@@ -25,9 +27,17 @@ internal sealed class RangeCopy(MigrationLinks links, CqlWriter writer, TableCop
         var changes = new List<RowChange>();
         await foreach (var (source, target) in RangeReader.ReadAsync(links, table, range, tally, cancellationToken))
         {
-            var times = TimesOf((source ?? target)!, copied);
+            if (HiddenTimeToLive is null && table.Shape.UnknownTimeToLive == 0
+                && source is not null && RowDifference.HidesTimeToLive(source))
+            {
+                tally.CountDifferent(() => $"{table.Describe(source)}: the source does not show whether its collections expire like "
+                    + "its other values: add --collection-ttl row, or --collection-ttl none");
+                continue;
+            }
+
+            var times = TimesOf((source ?? target)!, copied) with { KeepsHidden = HiddenTimeToLive == Rows.HiddenTimeToLive.None };
             var rowChanges = table.Shape.IsAddWins ? RowDifference.ForAddWins(source, target, times)
-                : table.Shape.MaxTimeToLive > 0 ? RowDifference.ForMaxTimeToLive(source, target, times)
+                : table.Shape.UnknownTimeToLive > 0 ? RowDifference.ForExpiring(source, target, times)
                 : RowDifference.Between(source, target, times);
             changes.AddRange(rowChanges);
             tally.CountChanges(rowChanges);

@@ -20,6 +20,7 @@ public sealed class MigrationTests : IDisposable
 
     private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("coterie-migrate-");
     private readonly StringWriter _output = new();
+    private HiddenTimeToLive? _hiddenTimeToLive;
 
     public void Dispose()
     {
@@ -357,6 +358,63 @@ public sealed class MigrationTests : IDisposable
         Assert.Equal("[0]", await TextAsync(target, "SELECT f FROM k.t"));
     }
 
+    [Theory]
+    [InlineData(HiddenTimeToLive.Row, true)]
+    [InlineData(HiddenTimeToLive.None, false)]
+    internal async Task A_collection_beside_expiring_values_needs_a_choice(HiddenTimeToLive choice, bool expires)
+    {
+        await using var source = await PatientCluster.StartAsync(1);
+        await using var target = await PatientCluster.StartAsync(1);
+        await ExecuteAsync(
+            source, Keyspace, "CREATE TABLE k.t (id int PRIMARY KEY, a int, f frozen<list<int>>)",
+            "INSERT INTO k.t (id, f) VALUES (1, [1])", "UPDATE k.t USING TTL 3600 SET a = 1 WHERE id = 1");
+        using var old = new RewritingProxy(
+            source.ContactPoints[0], static text => text.Replace("writetime(\"f\")", "writetime(id)", StringComparison.Ordinal));
+
+        Assert.False(await MigrateAsync(source, target, through: old.Address));
+        Assert.Contains("--collection-ttl", _output.ToString(), StringComparison.Ordinal);
+
+        _hiddenTimeToLive = choice;
+        Assert.True(await MigrateAsync(source, target, through: old.Address), _output.ToString());
+        Assert.Equal(expires, await TextAsync(target, "SELECT ttl(f) FROM k.t") != "null");
+    }
+
+    [Fact]
+    public async Task A_row_that_shows_no_TTL_gets_the_default_one()
+    {
+        await using var source = await PatientCluster.StartAsync(1);
+        await using var target = await PatientCluster.StartAsync(1);
+        await ExecuteAsync(
+            source, Keyspace, "CREATE TABLE k.t (id int PRIMARY KEY, f frozen<list<int>>) WITH default_time_to_live = 3600",
+            "INSERT INTO k.t (id, f) VALUES (1, [1])");
+        using var old = new RewritingProxy(
+            source.ContactPoints[0], static text => text.Replace("writetime(\"f\")", "writetime(id)", StringComparison.Ordinal));
+
+        Assert.True(await MigrateAsync(source, target, through: old.Address), _output.ToString());
+        Assert.Matches(@"^3\d\d\d$", await TextAsync(target, "SELECT ttl(f) FROM k.t"));
+    }
+
+    [Fact]
+    public async Task An_encrypted_table_is_copied_only_into_one_that_exists()
+    {
+        const string Create = "CREATE TABLE k.t (id int PRIMARY KEY)";
+        await using var source = await PatientCluster.StartAsync(1);
+        await using var target = await PatientCluster.StartAsync(1);
+        await ExecuteAsync(source, Keyspace, Create, "INSERT INTO k.t (id) VALUES (1)");
+        using var foreign = new RewritingProxy(source.ContactPoints[0], static text => text.Replace(
+            "* FROM system_schema.tables",
+            "keyspace_name, table_name, id, flags, (map<text, blob>){'scylla_encryption_options': 0x01} AS extensions "
+                + "FROM system_schema.tables",
+            StringComparison.Ordinal));
+
+        Assert.False(await MigrateAsync(source, target, through: foreign.Address));
+        Assert.Contains("create it in the target first", _output.ToString(), StringComparison.Ordinal);
+
+        await ExecuteAsync(target, Create);
+        Assert.True(await MigrateAsync(source, target, through: foreign.Address), _output.ToString());
+        Assert.Equal("1", await TextAsync(target, "SELECT id FROM k.t"));
+    }
+
     [Fact]
     public async Task Options_of_another_database_are_reported_and_the_others_are_kept()
     {
@@ -417,7 +475,7 @@ public sealed class MigrationTests : IDisposable
     {
         var settings = new MigrateSettings("", null, null, "", [], new Dictionary<string, int>(), null, 2, Path.Combine(_directory.FullName, "state"), verifyOnly);
         await using var migration = new Migration(
-            settings with { SkippedTables = skipped },
+            settings with { SkippedTables = skipped, HiddenTimeToLive = _hiddenTimeToLive },
             links,
             new MigrateOutput(_output, isTerminal: false, TimeProvider.System),
             TimeProvider.System);

@@ -3,7 +3,11 @@ namespace Coterie.Cli.Migrate.Rows;
 /// <summary>The two timestamps that are needed to copy one row.</summary>
 /// <param name="CopiedUpTo">The write time up to which the target row's data came from this migration. Null if none of it did.</param>
 /// <param name="Fresh">The timestamp for values with no known write time: after all earlier copies, but before applications' writes to the target.</param>
-internal readonly record struct CopyTimes(long? CopiedUpTo, long Fresh);
+internal readonly record struct CopyTimes(long? CopiedUpTo, long Fresh)
+{
+    /// <summary>Whether values whose TTL the source does not show are copied without one.</summary>
+    public bool KeepsHidden { get; init; }
+}
 
 /// <summary>Computes the writes that make a target row match the source. Values keep their source write times, so later writes by applications to the target
 /// win. Data that is gone from the source is deleted only if the migration copied it, and the delete uses the write time of that copy.</summary>
@@ -39,15 +43,18 @@ internal static class RowDifference
     };
 
     /// <summary>
-    /// Like <see cref="Between"/>, for a target with <c>max_ttl</c>. A row without values is always inserted again: CQL does not show
+    /// Like <see cref="Between"/>, for a table whose rows expire. A row without values is always inserted again: CQL does not show
     /// whether the source has renewed it, and its copy must not expire first.
     /// </summary>
-    public static IReadOnlyList<RowChange> ForMaxTimeToLive(StoredRow? source, StoredRow? target, CopyTimes times) =>
+    public static IReadOnlyList<RowChange> ForExpiring(StoredRow? source, StoredRow? target, CopyTimes times) =>
         Between(source, HasNoValues(source) && HasNoValues(target) ? null : target, times);
 
     /// <summary>Like <see cref="Between"/>, for a leader-based target: every value of the source replaces the target's.</summary>
     public static IReadOnlyList<RowChange> ForLeader(StoredRow? source, StoredRow? target) =>
         Between(WrittenAt(source, 1), WrittenAt(target, 0), new CopyTimes(CopiedUpTo: 0, Fresh: 1));
+
+    /// <summary>Whether the row has a value with an unknown TTL, while all its other values expire.</summary>
+    public static bool HidesTimeToLive(StoredRow row) => row.Cells.Any(static cell => cell is { Stamp.Time: null }) && LifeOf(row) > 0;
 
     private static bool HasNoValues(StoredRow? row) => row is not null && row.Cells.All(static cell => cell is null);
 
@@ -84,7 +91,7 @@ internal static class RowDifference
         var changes = new List<(Stamp, CellChange)>();
         for (var i = 0; i < row.Cells.Count; i++)
         {
-            CellDifference.Add(changes, i, source ? row.Cells[i] : null, target?.Cells[i], times, source ? LifeOf(row) : 0);
+            CellDifference.Add(changes, i, source ? row.Cells[i] : null, target?.Cells[i], times, source && !times.KeepsHidden ? LifeOf(row) : 0);
         }
 
         return changes;

@@ -67,8 +67,8 @@ internal static class RowStatements
     }
 
     /// <summary>
-    /// The change's TTL. A target with <c>max_ttl</c> needs one in every write, so it gets that limit where the source shows none: for a
-    /// row without values, and for removed elements. A value that is known to live longer is not shortened; the target refuses it.
+    /// The change's TTL. A target with <c>max_ttl</c> needs one in every write, also in one that removes elements or has no
+    /// values. A value that is known to live longer is not shortened; the target refuses it.
     /// </summary>
     private static byte[] TimeToLive(TableShape shape, RowChange change)
     {
@@ -77,7 +77,7 @@ internal static class RowStatements
         // A source node whose clock is behind can report more than the source's own limit.
         var isOverstated = shape.SourceFitsMaxTimeToLive && (change.TimeToLive == 0 || change.TimeToLive > shape.MaxTimeToLive);
         var bytes = new byte[sizeof(int)];
-        BinaryPrimitives.WriteInt32BigEndian(bytes, isUnknown || isOverstated ? shape.MaxTimeToLive : change.TimeToLive);
+        BinaryPrimitives.WriteInt32BigEndian(bytes, isUnknown || isOverstated ? shape.UnknownTimeToLive : change.TimeToLive);
         return bytes;
     }
 }

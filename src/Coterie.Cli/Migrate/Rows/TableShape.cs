@@ -38,6 +38,7 @@ internal sealed class TableShape
         IsAddWins = table.IsAddWins;
         IsLeaderBased = table.IsLeaderBased;
         MaxTimeToLive = table.TargetMaxTimeToLive;
+        UnknownTimeToLive = MaxTimeToLive > 0 ? MaxTimeToLive : table.DefaultTimeToLive;
         SourceFitsMaxTimeToLive = table.MaxTimeToLive > 0 && table.MaxTimeToLive <= MaxTimeToLive;
         PartitionKey = [.. table.PartitionKey.Select(static column => column.Name)];
         Clustering = [.. table.Clustering.Select(static column => column.Name)];
@@ -63,6 +64,9 @@ internal sealed class TableShape
 
     /// <summary>The target's <c>max_ttl</c> in seconds, or 0. Such a table refuses every write without a TTL.</summary>
     public int MaxTimeToLive { get; }
+
+    /// <summary>The TTL of a row for which the source shows none, such as one with only a key; 0 if it does not expire.</summary>
+    public int UnknownTimeToLive { get; }
 
     /// <summary>Whether the source has a <c>max_ttl</c> too, and no longer one.</summary>
     public bool SourceFitsMaxTimeToLive { get; }

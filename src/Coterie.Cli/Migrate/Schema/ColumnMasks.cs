@@ -11,12 +11,12 @@ internal static class ColumnMasks
     private const int InvalidCode = 0x2200;
 
     /// <param name="role">The role that is logged in to the source; null if there is none.</param>
-    /// <returns>The masks, which are not copied.</returns>
+    /// <returns>The schema, in which the tables with masks are marked.</returns>
     /// <exception cref="FormatException">A table has masks, and the source does not confirm that the role sees its real values.</exception>
-    public static async Task<List<SkippedItem>> CheckAsync(CqlReader source, string? role, DatabaseSchema schema, CancellationToken cancellationToken)
+    public static async Task<DatabaseSchema> CheckAsync(CqlReader source, string? role, DatabaseSchema schema, CancellationToken cancellationToken)
     {
         var masked = (await MasksAsync(source, cancellationToken)).ToLookup(static row => (row.Text("keyspace_name"), row.Text("table_name")), static row => row.Text("column_name"));
-        var masks = new List<SkippedItem>();
+        var tables = schema.Tables.ToList();
         foreach (var table in schema.Tables.Where(table => table.Obstacle is null && masked.Contains((table.Keyspace, table.Name))))
         {
             var columns = string.Join(", ", masked[(table.Keyspace, table.Name)]);
@@ -27,10 +27,11 @@ internal static class ColumnMasks
                         + "log in with --from-user as a role that has the UNMASK permission on it, or drop the masks");
             }
 
-            masks.Add(new SkippedItem("masks of", table.FullName, $"Coterie has none, so every role that may read the table sees the real values of {columns}"));
+            var protection = $"Coterie has no masks, so every role that may read the table would see the real values of {columns}";
+            tables[tables.IndexOf(table)] = table with { Protection = protection };
         }
 
-        return masks;
+        return schema with { Tables = [.. tables] };
     }
 
     private static async Task<IReadOnlyList<SchemaRow>> MasksAsync(CqlReader source, CancellationToken cancellationToken)

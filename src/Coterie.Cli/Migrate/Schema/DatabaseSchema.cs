@@ -29,6 +29,9 @@ internal sealed record TableDefinition(
     /// <summary>Why the table cannot be copied to any target, or null if it can.</summary>
     public string? Obstacle { get; init; }
 
+    /// <summary>What protects the table in the source and would be missing, so that the user must create it; null if nothing does.</summary>
+    public string? Protection { get; init; }
+
     /// <summary>Coterie only: the table's rows cannot be changed, and its writes take no timestamps.</summary>
     public bool IsAddWins { get; init; }
 
@@ -39,16 +42,18 @@ internal sealed record TableDefinition(
     public int TargetMaxTimeToLive { get; init; }
 
     /// <summary>Coterie only: the option <c>max_ttl</c> in seconds, or 0.</summary>
-    public int MaxTimeToLive =>
-        int.TryParse(Options.FirstOrDefault(static option => option.Name == "max_ttl").Value, CultureInfo.InvariantCulture, out var seconds)
-            ? seconds
-            : 0;
+    public int MaxTimeToLive => Seconds("max_ttl");
+
+    public int DefaultTimeToLive => Seconds("default_time_to_live");
 
     public string FullName => $"{Keyspace}.{Name}";
 
     public IEnumerable<ColumnDefinition> PartitionKey => Of(ColumnRole.PartitionKey);
 
     public IEnumerable<ColumnDefinition> Clustering => Of(ColumnRole.Clustering);
+
+    private int Seconds(string name) =>
+        int.TryParse(Options.FirstOrDefault(option => option.Name == name).Value, CultureInfo.InvariantCulture, out var value) ? value : 0;
 
     private IEnumerable<ColumnDefinition> Of(ColumnRole role) => Columns.Where(column => column.Role == role).OrderBy(static column => column.Position);
 }

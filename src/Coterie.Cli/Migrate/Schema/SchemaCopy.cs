@@ -27,7 +27,7 @@ internal sealed class SchemaCopy(CqlReader target, ReplicationFit replication)
             await TryAsync("type", $"{type.Keyspace}.{type.Name}", SchemaStatements.Create(type), cancellationToken);
         }
 
-        foreach (var table in schema.Tables.Where(static table => table.Obstacle is null))
+        foreach (var table in schema.Tables.Where(static table => table is { Obstacle: null, Protection: null }))
         {
             await CreateAsync(table, cancellationToken);
         }
@@ -57,7 +57,8 @@ internal sealed class SchemaCopy(CqlReader target, ReplicationFit replication)
                 // If the target just rejected this table's CREATE, keep that error as the reason for skipping the table.
                 if (!_skipped.Any(item => item.Name == table.FullName))
                 {
-                    _skipped.Add(new SkippedItem("table", table.FullName, table.Obstacle ?? "the target does not have it"));
+                    var unprotected = table.Protection is { } why ? $"{why}. To copy it anyway, create it in the target first" : null;
+                    _skipped.Add(new SkippedItem("table", table.FullName, table.Obstacle ?? unprotected ?? "the target does not have it"));
                 }
             }
             else if (leaderBased.Contains(table.Keyspace) && !leaderBasedSources.Contains(table.Keyspace))

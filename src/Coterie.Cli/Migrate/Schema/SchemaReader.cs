@@ -82,6 +82,10 @@ internal static class SchemaReader
         return new TableDefinition(row.Text("keyspace_name"), row.Text("table_name"), row.Uuid("id"), columns, [.. Options(row), .. own])
         {
             IsAddWins = row.Map("extensions").ContainsKey("conflicts"),
+            Protection = row.Map("extensions").ContainsKey("scylla_encryption_options")
+                || Options(row).Any(static option => ForeignSchema.IsProtection(option.Name, option.Value))
+                ? "Coterie neither encrypts its files nor keeps a table's history"
+                : null,
             Obstacle = columns.Any(static column => column.Type == "counter") ? "counters are added up by each server, and cannot be written as values"
                 : flags.Contains("dense") || flags.Contains("super") || !flags.Contains("compound") ? "COMPACT STORAGE: use ALTER TABLE … DROP COMPACT STORAGE in Cassandra first"
                 : row.Map("extensions").ContainsKey(ItemSchema.Extension) ? "it belongs to DynamoDB's API: move it with coterie backup and coterie restore"
