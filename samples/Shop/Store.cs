@@ -29,7 +29,7 @@ public sealed class Store(CoterieClient db)
 
     public static IReadOnlyDictionary<string, decimal> Prices { get; } = new Dictionary<string, decimal> { ["tea"] = 3.50m, ["coffee"] = 4.20m, ["cocoa"] = 2.90m };
 
-    public CartStore Carts { get; } = new(db) { OrdersTable = "checkouts" };
+    public CartStore Carts { get; } = new(db, "carts") { OrdersTable = "checkouts" };
 
     public async Task CreateSchemaAsync()
     {

@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
+using Coterie.Clients.Events;
 using Coterie.Clients.Mapping;
 
 namespace Coterie.Clients;
@@ -37,7 +38,8 @@ public static class CqlConverters
         where T : notnull
     {
         ArgumentNullException.ThrowIfNull(type);
-        Add<T, string>(value => JsonSerializer.Serialize(value, type), text => JsonSerializer.Deserialize(text, type)!);
+        var codec = new EventCodec<T>(type, formerNames: null, upgrade: null);
+        Add<T, string>(value => codec.Serialize(value, "A value"), text => JsonSerializer.Deserialize(text, type)!);
     }
 
     /// <summary>Stores a type as JSON in <c>text</c> columns, by reflection.</summary>
@@ -46,6 +48,10 @@ public static class CqlConverters
     [RequiresUnreferencedCode("Use the overload with a JsonTypeInfo.")]
     [RequiresDynamicCode("Use the overload with a JsonTypeInfo.")]
     public static void AddJson<T>(JsonSerializerOptions options)
-        where T : notnull =>
-        Add<T, string>(value => JsonSerializer.Serialize(value, options), text => JsonSerializer.Deserialize<T>(text, options)!);
+        where T : notnull
+    {
+        ArgumentNullException.ThrowIfNull(options);
+        options.MakeReadOnly(populateMissingResolver: true);
+        AddJson(options.GetTypeInfo<T>());
+    }
 }

@@ -10,8 +10,8 @@ public sealed class CartTests(Database database) : IAsyncLifetime
     private static readonly long Now = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds() * 1_000;
 
     private readonly string _customer = Guid.NewGuid().ToString();
-    private readonly CartStore _laptop = new(database.Client, options: new RequestOptions { Timestamp = Now });
-    private readonly CartStore _phone = new(database.Client, options: new RequestOptions { Timestamp = Now - 3_600_000_000 });
+    private readonly CartStore _laptop = new(database.Client, "carts", new RequestOptions { Timestamp = Now });
+    private readonly CartStore _phone = new(database.Client, "carts", new RequestOptions { Timestamp = Now - 3_600_000_000 });
 
     public async ValueTask InitializeAsync()
     {
@@ -145,7 +145,7 @@ public sealed class CartTests(Database database) : IAsyncLifetime
 
     private async Task<CartOrder?> OrderAsync(Cart seen)
     {
-        var store = new CartStore(database.Client) { OrdersTable = "cart_orders" };
+        var store = new CartStore(database.Client, "carts") { OrdersTable = "cart_orders" };
         await store.CreateTableAsync(Cancel);
         return await store.PlaceOrderAsync(seen, Guid.NewGuid(), cancellationToken: Cancel);
     }

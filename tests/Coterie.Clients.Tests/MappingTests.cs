@@ -14,6 +14,7 @@ public sealed class MappingTests(Database database)
         CqlConverters.Add<Id, int>(static id => id.Value, static value => value < 0 ? throw new FormatException("negative") : new(value));
         CqlConverters.Add<Money, (decimal, string)>(static money => (money.Amount, money.Unit), static pair => new(pair.Item1, pair.Item2));
         CqlConverters.AddJson<Address>(JsonSerializerOptions.Default);
+        CqlConverters.AddJson<Balance>(JsonSerializerOptions.Default);
     }
 
     /// <summary>The address is stored as JSON in the text column, but field by field in the user-defined type.</summary>
@@ -29,10 +30,25 @@ public sealed class MappingTests(Database database)
         var row = await _db.QueryFirstOrDefaultAsync<Row>($"SELECT * FROM {table} WHERE id IN {new[] { id }}");
 
         Assert.Equal(prices, row!.Prices);
-        Assert.Equal(new Row(id, null, row.Prices, address, address), row);
+        Assert.Equal(new Row(id, null, row.Prices, address, address with { Tags = row.Home.Tags }), row);
         Assert.Equal(address, await _db.QueryFirstOrDefaultAsync<Address>($"SELECT doc FROM {table}"));
-        Assert.Equal("""{"Street":"High Street"}""", await _db.QueryFirstOrDefaultAsync<string>($"SELECT doc FROM {table}"));
+        Assert.Equal(
+            """{"Street":"High Street","ZipCode":null,"Tags":null,"Floor":null}""",
+            await _db.QueryFirstOrDefaultAsync<string>($"SELECT doc FROM {table}"));
         Assert.Throws<ArgumentException>(static () => CqlConverters.Add<string, string>(static text => text, static text => text));
+    }
+
+    [Fact]
+    public async Task A_type_that_would_lose_a_value_is_not_written()
+    {
+        var table = await database.TableAsync("(id int PRIMARY KEY, doc text, home frozen<address>)");
+
+        Assert.Contains("no member for the field zip_code", await RefusalAsync($"home = {new OldAddress("a")}"), StringComparison.Ordinal);
+        Assert.Contains("has no field Floor", await RefusalAsync($"home = {new Address("a", Floor: "2")}"), StringComparison.Ordinal);
+        Assert.Contains("another value", await RefusalAsync($"doc = {new Balance(5)}"), StringComparison.Ordinal);
+
+        async Task<string> RefusalAsync(CqlStatement set) =>
+            (await Assert.ThrowsAsync<ConversionException>(() => _db.ExecuteAsync($"UPDATE {table} SET {set} WHERE id = 1"))).Message;
     }
 
     /// <summary>The converters are called directly, because registering them would affect the whole process.</summary>
@@ -69,7 +85,19 @@ public sealed class MappingTests(Database database)
 
     private sealed record Money(decimal Amount, string Unit);
 
-    private sealed record Address(string Street);
+    private sealed record Address(string Street, int? ZipCode = null, string[]? Tags = null, string? Floor = null);
+
+    private sealed record OldAddress(string Street);
+
+    private sealed class Balance(int amount)
+    {
+        public Balance()
+            : this(0)
+        {
+        }
+
+        public int Amount { get; private set; } = amount;
+    }
 
     private sealed record Row(Id Id, Id? Parent, Dictionary<Id, Money> Prices, Address Doc, Address Home);
 

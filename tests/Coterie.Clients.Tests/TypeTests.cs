@@ -180,6 +180,12 @@ public sealed class TypeTests(Database database)
 
         public string? Street { get; private set; }
 
+        public string[]? Tags
+        {
+            get;
+            init => field = value is [] ? null : value;
+        }
+
         public static Plain Of(string street, int zipCode) => new() { Street = street, ZipCode = zipCode };
     }
 

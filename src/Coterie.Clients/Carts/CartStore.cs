@@ -14,9 +14,9 @@ namespace Coterie.Clients.Carts;
 /// by a smaller one would let two concurrent lowerings raise the quantity, and a negative row would cancel a later addition.
 /// </remarks>
 /// <param name="db">The client. The table is in its default keyspace.</param>
-/// <param name="table">The table's name.</param>
+/// <param name="table">The table's name. Carts and wish lists, for example, need one each.</param>
 /// <param name="options">The options of all requests, such as a consistency level.</param>
-public sealed class CartStore(CoterieClient db, string table = "carts", RequestOptions? options = null)
+public sealed class CartStore(CoterieClient db, string table, RequestOptions? options = null)
 {
     /// <summary>The most units that one addition may have.</summary>
     public const int QuantityMax = 1_000;

@@ -19,8 +19,9 @@ internal sealed class EventCodec<T>(JsonTypeInfo<T> json, IReadOnlyDictionary<st
     private JsonTypeInfo<T> AnyOrder =>
         field ??= new JsonSerializerOptions(json.Options) { AllowOutOfOrderMetadataProperties = true }.GetTypeInfo<T>();
 
+    /// <param name="subject">How an error message begins.</param>
     /// <exception cref="ArgumentException">The event is null, or would not be read as it is now.</exception>
-    public string Serialize(T data)
+    public string Serialize(T data, string subject = "An event")
     {
         var text = JsonSerializer.Serialize(data ?? throw new ArgumentException("An event must not be null"), json);
         if (JsonLosses.InTypes(data, json) is { } loss)
@@ -60,7 +61,7 @@ internal sealed class EventCodec<T>(JsonTypeInfo<T> json, IReadOnlyDictionary<st
 
         return text;
 
-        ArgumentException Refusal(string why, Exception? cause = null) => new($"An event of the type {data.GetType()} {why}", cause);
+        ArgumentException Refusal(string why, Exception? cause = null) => new($"{subject} of the type {data.GetType()} {why}", cause);
     }
 
     /// <summary>Returns the row with the changes that a function makes to its event. All other stored values stay.</summary>

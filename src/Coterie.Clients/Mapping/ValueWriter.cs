@@ -186,7 +186,7 @@ internal static class ValueWriter
         }
     }
 
-    /// <summary>A field without a member is null. A member without a field would be lost, so it is an error.</summary>
+    /// <summary>A field without a member would be cleared, and the value of a member without a field would be lost. Both are errors.</summary>
     private static object?[] FieldsOf(WireType type, object value)
     {
         var names = type.Fields!.Select(static field => field.Name).ToList();
@@ -197,10 +197,16 @@ internal static class ValueWriter
 
         var shape = TypeShape.Of(value.GetType());
         var members = names.ConvertAll(shape.Find);
-        return shape.All.Find(member => member.IsStored && !members.Contains(member)) is { } lost ? throw NoField(lost.Name)
+        return shape.All.Find(member => member.IsStored && !members.Contains(member) && HasValue(member)) is { } lost ? throw NoField(lost.Name)
             : members.Find(static member => member is { Info: null }) is { } hidden ? throw new InvalidCastException($"{hidden.Name} has no public property")
             : members.TrueForAll(static member => member is null) ? throw TypeShape.NoMatch(value.GetType(), type.Fields!, isKept: false)
-            : [.. members.Select(member => member?.ValueIn(value))];
+            : members.IndexOf(null) is >= 0 and var lacking ? throw NoMember(names[lacking])
+            : [.. members.Select(member => member!.ValueIn(value))];
+
+        bool HasValue(Member member) => member.Info is null || member.ValueIn(value) is not null;
+
+        InvalidCastException NoMember(string field) =>
+            new($"{value.GetType().Name} has no member for the field {field} of {type.Custom}, which would be cleared");
 
         InvalidCastException NoField(object name) => new($"The type {type.Custom} has no field {name}");
     }

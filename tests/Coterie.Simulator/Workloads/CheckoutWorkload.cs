@@ -96,7 +96,7 @@ public sealed class CheckoutWorkload(SimulatedCluster cluster, string keyspace, 
         new() { Offset = TimeSpan.FromSeconds(10 * number) });
 
     private CartStore StoreOf(SimulatedProcess process, Consistency level) =>
-        new(_clients.Of(process), options: new() { Consistency = level, Timeout = TimeSpan.FromSeconds(3) }) { OrdersTable = "orders" };
+        new(_clients.Of(process), "carts", new() { Consistency = level, Timeout = TimeSpan.FromSeconds(3) }) { OrdersTable = "orders" };
 
     private async Task CreateAsync(Replication replication)
     {
