@@ -67,7 +67,7 @@ def test_restoring_tables(site, page):
     one.type("DROP TABLE shop.orders_then")
 
     page.says("takes the last complete backup that ended before that time, and says which")
-    assert "first" in one.type(page.step("--at").replace("2026-12-24T18:00", between))
+    assert "first" in one.type(page.step("--at").replace("2026-12-24T18:00Z", between))
     assert shop.ids(one, "shop.orders_then") == ORDERS
 
     page.says("**Writes made since the backup are dropped with the old tables.**")

@@ -67,7 +67,7 @@ internal sealed class RestoreRun(RestoreRequest request, BackupContext node, Res
         await RestoredSchema.DecideEarlierChangesAsync(node.Changer, cancellationToken);
         var steps = await RestoreSteps.OfAsync(
             request, node.Metadata, node.Ids.NextGuid(),
-            name => source.Catalog.ReadPartsAsync(source.Choose(name, request.At).Folder, Note, cancellationToken));
+            name => source.Catalog.ReadPartsAsync(Chosen(source, name).Folder, Note, cancellationToken));
         var plan = steps.Plan;
         using (_lock.Enter())
         {
@@ -110,7 +110,7 @@ internal sealed class RestoreRun(RestoreRequest request, BackupContext node, Res
                 || (request.WithoutTables && request.Tables.Any(name => RestorePlan.IsKeyspaceOf(table.Schema, name)))
             from resource in (Resource[])[table.Resource, .. hasKeyspace ? ResourcesOf(table.Schema.Keyspace) : []]
             select resource;
-        await (access?.RestoreAsync(created.ToHashSet(), cancellationToken) ?? Task.CompletedTask);
+        await (access?.RestoreAsync(created.ToHashSet(), isOfTables: request.Tables.Count > 0, cancellationToken) ?? Task.CompletedTask);
         NoteMissingGrants(plan, before, $"{source.Catalog.Store.Address}/{backup.Folder}");
     }
 
@@ -130,11 +130,21 @@ internal sealed class RestoreRun(RestoreRequest request, BackupContext node, Res
         var others = tables.Where(table => !keyspaces.Contains(table.Schema.Keyspace) && missing.Contains(table.Resource));
         if (string.Join(' ', keyspaces.Concat(others.Select(static table => table.FullName))) is { Length: > 0 } names)
         {
-            Note($"no role has its permissions on {names}. This brings them back, and also any roles that were dropped since: "
+            Note($"no role has its permissions on {names}. This brings them back: "
                 + $"coterie restore --from {address} --roles --without-tables --table {names}");
         }
 
         static IEnumerable<Resource> GrantedIn(ClusterMetadata metadata) => metadata.Roles.Values.SelectMany(static one => one.Grants.Keys);
+    }
+
+    /// <summary>Chooses the backup. Where clusters share an address, the last one may be of a cluster that was not meant.</summary>
+    private BackupManifest Chosen(BackupSource source, string? name)
+    {
+        var chosen = source.Choose(name, request.At);
+        return name is null && chosen.Cluster != node.ClusterId && source.Backups.Any(other => other.Cluster != chosen.Cluster)
+            ? throw new BackupException(
+                $"{request.From} has backups of several clusters, and the last, {chosen.Name}, is not of this one: add a backup's name")
+            : chosen;
     }
 
     private RestoredAccess CheckedAccess(RestorePlan plan)

@@ -27,11 +27,13 @@ internal sealed class RestoredAccess(
     }
 
     /// <param name="created">The keyspaces and tables that the restore has created under their own names, or was asked for by name.</param>
+    /// <param name="isOfTables">Whether tables were named. Roles that this cluster has dropped since then stay dropped.</param>
     /// <exception cref="BackupException">The cluster rejected a role, or cannot change its metadata.</exception>
-    public async Task RestoreAsync(IReadOnlySet<Resource> created, CancellationToken cancellationToken)
+    public async Task RestoreAsync(IReadOnlySet<Resource> created, bool isOfTables, CancellationToken cancellationToken)
     {
         var before = metadata();
-        var missing = backup.Roles.Values.Where(role => !before.Roles.ContainsKey(role.Name)).ToList();
+        var createsRoles = !isOfTables || before.ClusterId != backup.ClusterId;
+        var missing = backup.Roles.Values.Where(role => createsRoles && !before.Roles.ContainsKey(role.Name)).ToList();
         foreach (var role in missing)
         {
             var settings = new RoleSettings(role.CanLogin, role.IsSuperuser, role.PasswordHash, role.PasswordSetAt)

@@ -73,13 +73,19 @@ internal static class RestoreCommand
     {
         string[] formats = ["yyyy-MM-dd", "yyyy-MM-dd'T'HH:mmK", "yyyy-MM-dd'T'HH:mm:ss.FFFFFFFK", "yyyyMMdd'T'HHmmssK"];
         var text = result.Tokens[0].Value.Replace(' ', 'T');
-        if (DateTimeOffset.TryParseExact(text, formats, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time))
+        if (!DateTimeOffset.TryParseExact(text, formats, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time))
         {
-            return time;
+            result.AddError("--at takes a time such as 2026-12-24T18:00Z or 2026-12-24T19:00:30+01:00");
+            return null;
         }
 
-        result.AddError("--at takes a time such as 2026-12-24T18:00 or 2026-12-24T19:00:30+01:00");
-        return null;
+        if (DateTimeOffset.ParseExact(text, formats, CultureInfo.InvariantCulture, DateTimeStyles.AssumeLocal) is var local && local != time)
+        {
+            result.AddError($"--at {text} may be UTC or local time: write {time:yyyy-MM-dd'T'HH:mm:ss}Z or {local:yyyy-MM-dd'T'HH:mm:ssK}");
+            return null;
+        }
+
+        return time;
     }
 
     private static async Task<int> RunAsync(AdminClient client, IPEndPoint contact, RestoreRequest request, bool json, CancellationToken cancellationToken)

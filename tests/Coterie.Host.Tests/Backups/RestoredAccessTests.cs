@@ -37,6 +37,16 @@ public sealed class RestoredAccessTests : IMetadataChanger
     private Role App => _cluster.Roles["app"];
 
     [Fact]
+    public async Task The_permissions_of_a_table_do_not_bring_a_dropped_role_back()
+    {
+        _cluster = _backup with { Roles = _backup.Roles.Remove("app") };
+
+        await Access(withKeys: true).RestoreAsync(new HashSet<Resource> { Orders }, isOfTables: true, CancellationToken.None);
+
+        Assert.Equal(["readers"], _cluster.Roles.Keys);
+    }
+
+    [Fact]
     public async Task Roles_come_back_whole_wherever_a_first_attempt_was_interrupted()
     {
         var empty = _cluster;
@@ -95,7 +105,7 @@ public sealed class RestoredAccessTests : IMetadataChanger
         Assert.Throws<BackupException>(() => Access(withKeys: true).Check(CanDecrypt(NewKeyFile())));
 
         Access(withKeys: false).Check(null);
-        await Access(withKeys: false).RestoreAsync(new HashSet<Resource>(), CancellationToken.None);
+        await Access(withKeys: false).RestoreAsync(new HashSet<Resource>(), isOfTables: false, CancellationToken.None);
         Assert.Empty(App.Keys);
     }
 
@@ -129,7 +139,7 @@ public sealed class RestoredAccessTests : IMetadataChanger
     private RestoredAccess Access(bool withKeys) => new(this, () => _cluster, new SystemIdSource(), _backup, withKeys, _notes.Add);
 
     private Task RestoreAsync(params Resource[] created) =>
-        Access(withKeys: true).RestoreAsync(created.ToHashSet(), CancellationToken.None);
+        Access(withKeys: true).RestoreAsync(created.ToHashSet(), isOfTables: false, CancellationToken.None);
 
     private void Apply(params MetadataChange[] changes)
     {

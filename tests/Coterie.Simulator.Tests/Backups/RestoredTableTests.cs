@@ -42,16 +42,17 @@ public sealed class RestoredTableTests
     });
 
     [Fact]
-    public void A_table_that_cannot_be_filled_takes_no_writes_and_does_not_stop_the_others() => Run(new(), static (script, bucket) =>
+    public void A_table_that_cannot_be_filled_is_locked_and_does_not_stop_the_others() => Run(new(), static (script, bucket) =>
     {
         BreakOff(script, bucket);
 
         Assert.Equal([7], script.Longs("SELECT k FROM s.z"));
         script.Must("ALTER TABLE s.t WITH gc_grace_seconds = 5", "ALTER TABLE s.t ADD x int", "ALTER TABLE s.t DROP x", "TRUNCATE s.t");
         script.RestartAll();
-        Assert.Contains("takes no writes", script.AskOnce("INSERT INTO s.t (k) VALUES (99)", 0).Text, StringComparison.Ordinal);
+        Assert.Contains("cannot be used", script.AskOnce("INSERT INTO s.t (k) VALUES (99)", 0).Text, StringComparison.Ordinal);
         const string Batch = "BEGIN BATCH INSERT INTO s.z (k) VALUES (1); DELETE FROM s.t WHERE k = 1; APPLY BATCH";
-        Assert.Contains("takes no writes", script.AskOnce(Batch, 0).Text, StringComparison.Ordinal);
+        Assert.Contains("cannot be used", script.AskOnce(Batch, 0).Text, StringComparison.Ordinal);
+        Assert.Contains("cannot be used", script.AskOnce("SELECT k FROM s.t", 0).Text, StringComparison.Ordinal);
         script.Must("ALTER TABLE s.t WITH comment = ''", "INSERT INTO s.t (k) VALUES (99)");
     });
 
