@@ -60,7 +60,7 @@ forms() {
     return 1
 }
 # Runs commands, and gives each call of coterie the password.
-says() { bash -e -c "coterie() { printf 'a secret\\n' | command coterie \"\$@\"; }; $1"; }
+says() { APP_PASSWORD='change me' bash -e -c "coterie() { printf 'a secret\\n' | command coterie \"\$@\"; }; $1"; }
 query() { printf 'change me\n' | bash -c "coterie cql --authority authority.pem --user app --contact 10.0.0.$1 --consistency $2 -e \"$3\""; }
 addition() { echo "INSERT INTO shop.cart (customer, sku, line, quantity) VALUES ('$1', '$2', $(</proc/sys/kernel/random/uuid), 1)"; }
 check "they form a cluster" forms

@@ -71,7 +71,7 @@ set_up() {
 
 create_tables() {
     within 120 on 1 'coterie status --ready' && on 1 "echo 'a secret' | ($(block deploy 3))" &&
-        bash -e -c "$(block deploy 4 | sed 's/--user root/& --password-file password/')" &&
+        APP_PASSWORD='change me' bash -e -c "$(block deploy 4 | sed 's/--user root/& --password-file password/')" &&
         coterie cql "${login[@]}" -e 'CREATE TABLE shop.orders (id int PRIMARY KEY)'
 }
 

@@ -9,33 +9,21 @@ using Coterie.Model.Schema;
 namespace Coterie.Cluster.Drops;
 
 /// <summary>
-/// Finds absent nodes that could acknowledge writes at LOCAL_QUORUM on their own. A region that is cut off goes on writing to a table that
-/// the others have truncated or replaced, and all those writes are dropped when it returns.
+/// Finds absent nodes that could acknowledge writes at LOCAL_QUORUM on their own. If they are only cut off, they go on writing to a table
+/// or column that the others have truncated or replaced, and all those writes are dropped when they return.
 /// </summary>
 internal static class AbsentQuorums
 {
     private static readonly FormatLevel Since = new(13);
 
-    /// <summary>Names the absent quorums of the tables whose names the change gives to other storage; null if there are none.</summary>
-    public static string? Against(ClusterMetadata metadata, MetadataChange change, Func<NodeId, bool> isPresent)
-    {
+    /// <summary>Names the absent quorums of the tables and columns whose names the change reuses; null if there are none.</summary>
+    public static string? Against(ClusterMetadata metadata, MetadataChange change, Func<NodeId, bool> isPresent) =>
+
         // Until the upgrade has ended, some nodes would not understand the waiver.
-        if (metadata.FormatLevel < Since || change.IgnoresAbsentNodes
-            || (change is MadeBy owned ? owned.Change : change) is not (CreateTable or DroppingChange or DropChange))
-        {
-            return null;
-        }
+        metadata.FormatLevel < Since || change.IgnoresAbsentNodes ? null : In(metadata, KeyspacesAtRisk(metadata, change), isPresent);
 
-        var keyspaces =
-            from keyspace in MetadataTransition.Apply(metadata, change).Metadata.Keyspaces.Values
-            from table in keyspace.Tables.Values
-            let last = LastNamed(metadata, keyspace.Name, table.Name)
-            where last is not null && last.Value.Storage != table.StorageId
-            select last.Value.Keyspace;
-        return In(metadata, keyspaces, isPresent);
-    }
-
-    /// <summary>Names the absent nodes that make a quorum; null if none do. Within one region, they are taken to be down.</summary>
+    /// <summary>Names the absent nodes that make a quorum; null if none do.</summary>
+    /// <remarks>One or two copies within one region are left out, so that a single dead node blocks nothing.</remarks>
     /// <param name="keyspaces">The names of keyspaces, which may be dropped ones.</param>
     public static string? In(ClusterMetadata metadata, IEnumerable<string> keyspaces, Func<NodeId, bool> isPresent)
     {
@@ -45,7 +33,7 @@ internal static class AbsentQuorums
             let countsLocally = keyspace is { IsLeaderBased: false, Replication: NetworkTopologyStrategy }
             from replicas in ReplicaMap.Create(metadata, keyspace, localDatacenter: "").Groups
             let nodes = replicas.Present.Select(metadata.Nodes.GetValueOrDefault).OfType<NodeInfo>().ToList()
-            where nodes.Exists(node => node.Datacenter != nodes[0].Datacenter)
+            where nodes.Count > 2 || nodes.Exists(node => node.Datacenter != nodes[0].Datacenter)
             from voters in nodes.GroupBy(node => countsLocally ? node.Datacenter : "")
             let missing = voters.Where(node => !isPresent(node.Id) && !metadata.Ring.Gone.Contains(node.Id)).ToList()
             where missing.Count >= ReplicaCounts.Majority(voters.Count())
@@ -62,6 +50,20 @@ internal static class AbsentQuorums
     public static string TooLate(string absent) =>
         $"The change is made, but these nodes may still acknowledge writes to the old table, which would be lost: {absent}. "
         + "Do not write to the table until they are back or switched off";
+
+    private static IEnumerable<string> KeyspacesAtRisk(ClusterMetadata metadata, MetadataChange change) => change switch
+    {
+        MadeBy owned => KeyspacesAtRisk(metadata, owned.Change),
+        AlterTable { Alteration: AddColumns added } alter when metadata.Table(alter.Keyspace, alter.Name) is { } table
+            && added.Columns.Any(column => table.Dropped.ContainsKey(column.Name) && table.Column(column.Name) is null) => [alter.Keyspace],
+        CreateTable or DroppingChange or DropChange =>
+            from keyspace in MetadataTransition.Apply(metadata, change).Metadata.Keyspaces.Values
+            from table in keyspace.Tables.Values
+            let last = LastNamed(metadata, keyspace.Name, table.Name)
+            where last is not null && last.Value.Storage != table.StorageId
+            select last.Value.Keyspace,
+        _ => [],
+    };
 
     /// <summary>The table that has the name, or else the last one that was dropped under it.</summary>
     private static (string Keyspace, StorageId Storage)? LastNamed(ClusterMetadata metadata, string keyspace, string table) =>

@@ -1,6 +1,7 @@
 using Coterie.Cluster.Clocks;
 using Coterie.Cluster.Metadata.View;
 using Coterie.Cluster.Ring;
+using Coterie.Model.Metadata;
 using Coterie.Model.Metadata.Drops;
 using Coterie.Model.Time;
 using Microsoft.Extensions.Logging;
@@ -18,7 +19,8 @@ public sealed partial class DroppedDataReaper(
         while (true)
         {
             await Task.Delay(cluster.Time.UntilNext(options.LookInterval), cluster.Time, Stopping);
-            var dropped = DroppedThing.AllOf(cluster.Metadata.Current);
+            var metadata = cluster.Metadata.Current;
+            var dropped = DroppedThing.AllOf(metadata).Where(thing => !MayBeWritten(metadata, thing)).ToList();
             if (dropped.Count == 0)
             {
                 continue;
@@ -29,19 +31,19 @@ public sealed partial class DroppedDataReaper(
                 LogRunningFull();
                 await TryForgetAsync(dropped);
             }
-            else if (ActingMember.Is(cluster.Self, cluster.Metadata.Current, cluster.Liveness))
+            else if (ActingMember.Is(cluster.Self, metadata, cluster.Liveness))
             {
                 var until = cluster.Time.GetConfirmedNow() - options.KeepFor;
-                await TryForgetAsync([.. dropped.TakeWhile(thing => thing.DroppedAt <= until).Where(thing => !MayBeWritten(thing))]);
+                await TryForgetAsync([.. dropped.TakeWhile(thing => thing.DroppedAt <= until)]);
             }
         }
     }
 
-    /// <summary>Whether a region is absent that may have missed the drop. Forgetting the table would free its name for a new one.</summary>
-    private bool MayBeWritten(DroppedThing thing) => !thing.IsTruncated
-        && AbsentQuorums.In(cluster.Metadata.Current, [thing.Name.Keyspace], cluster.Liveness.IsAlive) is not null;
+    /// <summary>Whether a quorum is absent that may have missed the drop. Forgetting the table would free its name for a new one.</summary>
+    private bool MayBeWritten(ClusterMetadata metadata, DroppedThing thing) =>
+        !thing.IsTruncated && AbsentQuorums.In(metadata, [thing.Name.Keyspace], cluster.Liveness.IsAlive) is not null;
 
-    private async Task TryForgetAsync(IReadOnlyList<DroppedThing> things)
+    private async Task TryForgetAsync(List<DroppedThing> things)
     {
         if (things.Count == 0)
         {

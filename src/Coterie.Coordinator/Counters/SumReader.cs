@@ -13,7 +13,7 @@ namespace Coterie.Coordinator.Counters;
 /// Merges this replica's counter rows with those of as many others as an increment's level requires. A sum that continued from this
 /// replica's rows alone would undo a deletion that it has missed.
 /// </summary>
-/// <remarks>It neither compares digests nor repairs, because the replicas of a busy counter always differ by the writes in flight.</remarks>
+/// <remarks>It neither compares digests nor repairs, because the replicas of a busy counter always differ.</remarks>
 internal sealed class SumReader(ReadRoundSender rounds)
 {
     /// <param name="own">This replica's encoded <see cref="ReadReply"/> to the request's command.</param>

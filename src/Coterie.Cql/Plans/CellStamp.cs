@@ -17,6 +17,9 @@ internal readonly struct CellStamp(WriteTimestamp timestamp, CreationTime create
     /// <summary>The creation time in tombstones. In a table that sweeps early it is postdated, so that they are kept longer.</summary>
     public CreationTime TombstoneDate { get; init; } = created;
 
+    /// <inheritdoc cref="StampContext.Writer"/>
+    public long Writer { get; init; }
+
     public Deletion Deletion => new(Timestamp, TombstoneDate);
 
     /// <summary>A deletion one microsecond earlier, as in Cassandra: it covers older data, but not this statement's writes.</summary>

@@ -36,8 +36,8 @@ internal abstract class CollectionOperation
             {
                 case ListType:
                     // Later prepends sort first, but the elements of one value keep their order.
-                    ListElementKey.Write(
-                        listKey, prepend, context.Stamp.Timestamp, prepend ? place + reader.Count - 1 - i : place + i, (uint)XxHash3.HashToUInt64(first));
+                    var hash = (uint)XxHash3.HashToUInt64(first, context.Stamp.Writer);
+                    ListElementKey.Write(listKey, prepend, context.Stamp.Timestamp, place + (prepend ? reader.Count - 1 - i : i), hash);
                     elements.Add(listKey, first, isDeletion: false);
                     break;
                 case SetType:

@@ -51,6 +51,9 @@ public readonly record struct StampContext(WriteTimestamp Timestamp, CreationTim
     /// <summary>The client's own time, from which TTLs are counted; null to use the mutation's creation time.</summary>
     public int? NowSeconds { get; init; }
 
+    /// <summary>Tells a client's list elements from equal ones that another appends with the same timestamp; 0 if it has no id.</summary>
+    public long Writer { get; init; }
+
     /// <summary>True if the timestamp is that of the batch's USING TIMESTAMP.</summary>
     public bool IsGiven { get; init; }
 

@@ -35,6 +35,7 @@ internal sealed class StampTerms(BoundTerm? timestamp, BoundTerm? timeToLive, Ta
         return new CellStamp(stamp.IsConditional ? stamp.Timestamp : given ?? stamp.Timestamp, stamp.Created, seconds, ExpiresAt(seconds, stamp))
         {
             TombstoneDate = DeletionRules.TombstoneDate(table, stamp.Created, isInsert ? seconds : 0),
+            Writer = given is null && !stamp.IsGiven ? stamp.Writer : 0,
             NowSeconds = stamp.NowSeconds ?? (stamp.Created.Milliseconds / 1000),
         };
     }

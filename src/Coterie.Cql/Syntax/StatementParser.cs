@@ -15,7 +15,7 @@ internal static class StatementParser
 
         var cursor = new Cursor(text);
         var statement = ParseStatement(cursor);
-        if (statement is TruncateStatement or CreateTableStatement && cursor.TryTakeKeyword("ignoring"))
+        if (statement is TruncateStatement or CreateTableStatement or AlterTableStatement && cursor.TryTakeKeyword("ignoring"))
         {
             cursor.ExpectKeyword("absent");
             cursor.ExpectKeyword("nodes");

@@ -49,6 +49,12 @@ internal sealed class RefusedRows(string path, CsvDialect dialect, IReadOnlyList
             }
 
             _file = new FileStream(Path, FileMode.CreateNew, FileAccess.Write, FileShare.Read);
+            if (!OperatingSystem.IsWindows())
+            {
+                // The rows may come from a private file.
+                File.SetUnixFileMode(_file.SafeFileHandle, UnixFileMode.UserRead | UnixFileMode.UserWrite);
+            }
+
             var writer = new CsvWriter(_line, Dialect);
             foreach (var name in fieldNames.Prepend(FileLayout.ReasonColumn))
             {

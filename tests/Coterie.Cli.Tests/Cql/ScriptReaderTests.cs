@@ -18,6 +18,13 @@ public sealed class ScriptReaderTests
         Assert.Equal(steps, Read(script));
 
     [Theory]
+    [InlineData("-- +goose Up\nA;\n-- +goose Down\nB;\nC;", "2 A|4 B refused")]
+    [InlineData("A;\n  -- down:\nB;", "1 A|3 B refused")]
+    [InlineData("-- up: votes for\nA;\n-- down: votes against\nB;", "2 A|4 B")]
+    [InlineData("A 'a\n-- down:\n';B;", "1 A 'a\n-- down:\n'|3 B")]
+    public void The_part_that_undoes_a_script_is_refused(string script, string steps) => Assert.Equal(steps, Read(script));
+
+    [Theory]
     [InlineData(";\na,it's\r\n\\.\r\nUSE k;", "<a,it's\r\n>|4 USE k")]
     [InlineData("; USE k; -- rows\nDROP TABLE t;\n\\.", "<DROP TABLE t;\n>|1 USE k")]
     [InlineData(" WITH;\nDROP TABLE t;\n\\.", " WITH<DROP TABLE t;\n>")]

@@ -26,18 +26,29 @@ public sealed class AbsentQuorumTests
     [Theory]
     [InlineData("TRUNCATE k.t")]
     [InlineData(Create)]
+    [InlineData("ALTER TABLE k.t ADD v int")]
     public void The_statement_is_refused_until_it_waives_the_region(string statement) => Run(BothRegions, (script, west) =>
     {
         script.CutOff(west);
         script.Wait(20);
         script.Must("CREATE TABLE k.other (k int PRIMARY KEY)");
-        if (statement == Create)
-        {
-            script.Must("DROP TABLE k.t");
-        }
+        script.Must("ALTER TABLE k.t ADD v int", statement == Create ? "DROP TABLE k.t" : "ALTER TABLE k.t DROP v");
 
         Assert.Matches("in dc2.*IGNORING ABSENT NODES", script.AskOnce(statement, 0).Text);
         Assert.Equal(CqlOutcome.Ok, script.AskOnce($"{statement} IGNORING ABSENT NODES", 0).Outcome);
+    });
+
+    [Fact]
+    public void Two_nodes_of_five_that_are_cut_off_are_a_quorum_too() => Script.Run(new() { Nodes = 5 }, static script =>
+    {
+        script.Must("CREATE KEYSPACE k WITH replication = {'class': 'NetworkTopologyStrategy', 'dc1': 3}", Create);
+        script.CutOff(script.Cluster.Nodes[4]);
+        script.Wait(20);
+        Assert.Equal(CqlOutcome.Ok, script.AskOnce("TRUNCATE k.t", 0).Outcome);
+
+        script.CutOff(script.Cluster.Nodes[3]);
+        script.Wait(20);
+        Assert.Contains("IGNORING ABSENT NODES", script.AskOnce("TRUNCATE k.t", 0).Text, StringComparison.Ordinal);
     });
 
     [Fact]

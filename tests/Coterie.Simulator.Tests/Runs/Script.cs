@@ -56,10 +56,16 @@ internal sealed class Script
     public CqlAnswer AskOnce(string statement, int node, ushort level = RegisterWorkloadOptions.Quorum) =>
         AskOnce(statement, Cluster.CqlAddresses[node], level);
 
-    public CqlAnswer AskOnce(string statement, IPEndPoint node, ushort level = RegisterWorkloadOptions.Quorum)
+    public CqlAnswer AskOnce(string statement, IPEndPoint node, ushort level = RegisterWorkloadOptions.Quorum) =>
+        AskOnce(new CqlClient(_client, node), new CqlRequest(statement, level));
+
+    /// <summary>Sends the request once, on a connection that starts with this option.</summary>
+    public CqlAnswer AskAs((string Name, string Value) option, CqlRequest request, int node) =>
+        AskOnce(new CqlClient(_client, Cluster.CqlAddresses[node]) { StartupOption = option }, request);
+
+    private CqlAnswer AskOnce(CqlClient connection, CqlRequest request)
     {
-        var connection = new CqlClient(_client, node);
-        var answer = Cluster.Simulation.Run(_client, () => connection.QueryAsync(new CqlRequest(statement, level), Limit), 2 * Limit);
+        var answer = Cluster.Simulation.Run(_client, () => connection.QueryAsync(request, Limit), 2 * Limit);
         connection.Close();
         return answer;
     }

@@ -29,6 +29,9 @@ public sealed class CqlClient(SimulatedProcess process, IPEndPoint server)
 
     public IPEndPoint Server { get; } = server;
 
+    /// <summary>A further option for STARTUP, such as a driver's name.</summary>
+    public (string Name, string Value)? StartupOption { get; init; }
+
     /// <summary>Runs a statement, connecting first if needed. An I/O error or timeout closes the connection and returns Broken.</summary>
     public async Task<CqlAnswer> QueryAsync(CqlRequest request, TimeSpan timeout)
     {
@@ -62,9 +65,15 @@ public sealed class CqlClient(SimulatedProcess process, IPEndPoint server)
         var connection = await process.Network.ConnectAsync(new IPEndPoint(process.Address, 0), Server, cancellationToken);
         using var abort = cancellationToken.Register(connection.Abort);
         var body = new ArrayBufferWriter<byte>();
-        Short(body, 1);
+        Short(body, (ushort)(StartupOption is null ? 1 : 2));
         Text(body, "CQL_VERSION");
         Text(body, "3.0.0");
+        if (StartupOption is var (name, value))
+        {
+            Text(body, name);
+            Text(body, value);
+        }
+
         var answer = await ExchangeAsync(connection, StartupOpcode, 0, body);
         if (answer is { Outcome: CqlOutcome.Ok, Text: CqlAnswers.Authenticate })
         {

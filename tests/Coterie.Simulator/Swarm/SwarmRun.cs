@@ -270,8 +270,8 @@ public sealed record SwarmRun : ClusterRun
         options = plan.Seed % 2 == 0 ? Hurried.LeafChecks(options, 2 * RepairInterval) : options;
         options = plan.Limits.Aggregate(options, static (node, small) => SmallLimits.Apply(node, small.Limit, small.Size));
 
-        // While all clocks are right, the limits on timestamps must refuse nothing.
-        var hasWrongClocks = plan.Has(Layout.ClocksApart)
+        // While all clocks are right, the limits on timestamps must refuse nothing. The writers of feeds have wrong ones.
+        var hasWrongClocks = plan.Has(Layout.ClocksApart) || plan.HasAny(Feature.Feed, Feature.Projection)
             || plan.HasAny(FaultKind.ClockStep, FaultKind.FreezeClock, FaultKind.ClockAhead, FaultKind.WrongClock, FaultKind.SickNode);
         options = options with { AllowsAnyTimestamp = hasWrongClocks };
         options = plan.Has(Layout.PeriodicSync) ? options with { Writer = options.Writer with { Sync = SyncMode.Periodic } } : options;

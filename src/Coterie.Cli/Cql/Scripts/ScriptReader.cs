@@ -1,6 +1,7 @@
 using System.Text;
 using Coterie.Cli.Cql.Copy;
 using Coterie.Protocol;
+using Coterie.Clients.Schema;
 
 namespace Coterie.Cli.Cql.Scripts;
 
@@ -13,6 +14,9 @@ internal sealed class ScriptReader(TextReader script, bool isTyped = false) : ID
     private readonly StatementSplitter _splitter = new();
     private readonly Stack<string> _unread = new();
     private IEnumerator<string> _lines = Lines(script).GetEnumerator();
+
+    /// <summary>Whether a comment has marked the rest as the part with which a migration tool undoes the script.</summary>
+    private bool _isInUndo;
 
     /// <summary>
     /// Whether typed text ends inside a statement, a comment or the rows of a COPY. It is valid after the last step has been read.
@@ -69,6 +73,8 @@ internal sealed class ScriptReader(TextReader script, bool isTyped = false) : ID
         foreach (var line in RemainingLines())
         {
             var isCommand = !_splitter.HasPending && (isTyped ? ShellCommand.IsLine(line) : ShellCommand.IsScriptLine(line));
+            _isInUndo |= !isTyped && !_splitter.HasPending && line.AsSpan().TrimStart().StartsWith("--")
+                && ForwardPart.Of(line) is { UndoLine: not null, IsDoubtful: false };
             foreach (var statement in _splitter.Add(line))
             {
                 yield return statement;
@@ -89,6 +95,11 @@ internal sealed class ScriptReader(TextReader script, bool isTyped = false) : ID
 
     private ScriptStep StepOf(ScriptStatement statement)
     {
+        if (_isInUndo)
+        {
+            return new ScriptStep(statement, Problem: "a comment marks this as the part that undoes the script: remove one of the two");
+        }
+
         if (!statement.Text.StartsWith("COPY", StringComparison.OrdinalIgnoreCase)
             || (ShellCommand.WithoutComments(statement.Text) is var copy && !InlineRows.Follow(copy)))
         {

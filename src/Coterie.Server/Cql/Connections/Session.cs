@@ -1,4 +1,6 @@
 using System.Collections.ObjectModel;
+using System.IO.Hashing;
+using System.Text;
 using Coterie.Protocol;
 using Coterie.Server.Access;
 using Coterie.Server.Cql.Messages;
@@ -34,6 +36,9 @@ public sealed class Session
 
     public bool CompressesBodies => Compresses && !UsesSegments;
 
+    /// <summary>The hash of the id that a driver sends on all its connections; 0 if it sends none.</summary>
+    public long ClientIdHash { get; private set; }
+
     /// <summary>The options that the client sent in STARTUP, such as its driver's name.</summary>
     public IReadOnlyDictionary<string, string> StartupOptions { get; private set; } = ReadOnlyDictionary<string, string>.Empty;
 
@@ -56,6 +61,7 @@ public sealed class Session
         Compresses = compresses;
         UsesSegments = Version >= ProtocolVersions.V5;
         StartupOptions = options;
+        ClientIdHash = options.TryGetValue("CLIENT_ID", out var id) ? (long)XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(id)) : 0;
         IsStarted = true;
         _isReady = !needsLogin;
     }

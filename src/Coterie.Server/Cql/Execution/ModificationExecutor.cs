@@ -72,7 +72,11 @@ internal sealed class ModificationExecutor(CqlServices services, ConditionalExec
         var created = new CreationTime(services.Time.GetUtcNow().ToUnixTimeMilliseconds());
         if (request.Parameters.DefaultTimestamp is { } timestamp && (table is null || table.Timestamps == TimestampSource.Client))
         {
-            return new StampContext(new WriteTimestamp(timestamp), created) { NowSeconds = services.NowSecondsOf(request.Parameters) };
+            return new StampContext(new WriteTimestamp(timestamp), created)
+            {
+                NowSeconds = services.NowSecondsOf(request.Parameters),
+                Writer = request.Session.ClientIdHash,
+            };
         }
 
         if (hasTimestamp)

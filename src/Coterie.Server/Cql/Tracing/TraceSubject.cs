@@ -1,5 +1,5 @@
 using Coterie.Cql.Plans;
-using Coterie.Server.Access;
+using Coterie.Cql.Syntax;
 using Coterie.Server.Cql.Prepared;
 
 namespace Coterie.Server.Cql.Tracing;
@@ -8,7 +8,7 @@ namespace Coterie.Server.Cql.Tracing;
 /// <param name="Operation">The first word of the statement.</param>
 /// <param name="Keyspace">Null if the request concerns no keyspace, or several.</param>
 /// <param name="Table">Null if the request concerns no table, or several.</param>
-/// <param name="Text">The statement if it uses bind markers. Null otherwise, because literal values may be sensitive.</param>
+/// <param name="Text">The statement without its constants, which may be sensitive; null if it has no bind markers.</param>
 public readonly record struct TraceSubject(string Operation, string? Keyspace, string? Table, string? Text)
 {
     /// <summary>The subject of a request that failed before its statement was known.</summary>
@@ -27,6 +27,7 @@ public readonly record struct TraceSubject(string Operation, string? Keyspace, s
         };
 
         // The word is empty if the statement starts with a comment.
-        return new TraceSubject(word.Length > 0 ? word : Unknown.Operation, keyspace, table, plan.Markers.IsEmpty ? null : TraceParameters.Cut(PasswordText.Hide(statement.Text, plan)));
+        var text = plan.Markers.IsEmpty ? null : TraceParameters.Cut(MaskedText.Of(statement.Text, Limits.TraceTextMax));
+        return new TraceSubject(word.Length > 0 ? word : Unknown.Operation, keyspace, table, text);
     }
 }
