@@ -52,10 +52,10 @@ internal static class MigrateCommand
             HelpName = "FILE",
             DefaultValueFactory = _ => "coterie-migrate.state",
         };
-        var hidden = new Option<HiddenTimeToLive?>("--collection-ttl")
+        var hidden = new Option<HiddenTimeToLive?>("--hidden-ttl")
         {
-            Description = "For Cassandra before 5.0: whether a collection expires with the other values of its row, or never",
-            HelpName = "row|none",
+            Description = "Whether data expires if the source does not show its TTL; a run says when this is needed",
+            HelpName = "expire|keep",
         };
         var verify = new Option<bool>("--verify") { Description = "Copy nothing, only compare" };
         var command = new Command("migrate", "Copy the schema and rows of a running Cassandra cluster; repeat until the application has moved")

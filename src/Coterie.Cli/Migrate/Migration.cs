@@ -69,6 +69,7 @@ internal sealed class Migration(MigrateSettings settings, MigrationLinks links, 
         var columns = new TableShape(table, sourceReportsMultiCell: false).Values;
         var shape = new TableShape(table, await ReportsWriteTimeAsync(table, columns.FirstOrDefault(static column => column.Kind == CellKind.Whole), cancellationToken))
         {
+            HiddenTimeToLive = settings.HiddenTimeToLive,
             SourceReportsFrozen = await ReportsWriteTimeAsync(table, columns.FirstOrDefault(static column => column.IsFrozenCollection), cancellationToken),
         };
         var any = await _target.ExecuteAsync(shape.SelectKeys(1), cancellationToken);
@@ -120,8 +121,7 @@ internal sealed class Migration(MigrateSettings settings, MigrationLinks links, 
                 var notes = progress.CopiedRowsPath(table.Progress, range);
                 await (table.Shape.IsLeaderBased
                     ? new LeaderRangeCopy(links, writer, table, CopiedRows.Open(notes), tally, time).RunAsync(range, token)
-                    : new RangeCopy(links, writer, table, progress.State.CopiedUpTo, tally) { HiddenTimeToLive = settings.HiddenTimeToLive }
-                        .RunAsync(range, notes, token));
+                    : new RangeCopy(links, writer, table, progress.State.CopiedUpTo, tally).RunAsync(range, notes, token));
                 progress.Finish(table.Progress, range);
             }, cancellationToken));
 

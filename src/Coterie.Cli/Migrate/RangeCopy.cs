@@ -16,8 +16,6 @@ internal sealed class RangeCopy(MigrationLinks links, CqlWriter writer, TableCop
 {
     private const int ChangesAtOnce = 500;
 
-    public HiddenTimeToLive? HiddenTimeToLive { get; init; }
-
     /// <summary>Whether write times cannot tell the copied rows from the target's own.</summary>
     private bool NotesEachRow => table.Progress.HadRows || table.Shape.IsAddWins;
 
@@ -27,15 +25,14 @@ internal sealed class RangeCopy(MigrationLinks links, CqlWriter writer, TableCop
         var changes = new List<RowChange>();
         await foreach (var (source, target) in RangeReader.ReadAsync(links, table, range, tally, cancellationToken))
         {
-            if (HiddenTimeToLive is null && table.Shape.UnknownTimeToLive == 0
-                && source is not null && RowDifference.HidesTimeToLive(source))
+            if (source is not null && NeedsChoice(source))
             {
-                tally.CountDifferent(() => $"{table.Describe(source)}: the source does not show whether its collections expire like "
-                    + "its other values: add --collection-ttl row, or --collection-ttl none");
+                tally.CountDifferent(() =>
+                    $"{table.Describe(source)}: the source does not show whether all of it expires: add --hidden-ttl expire, or keep");
                 continue;
             }
 
-            var times = TimesOf((source ?? target)!, copied) with { KeepsHidden = HiddenTimeToLive == Rows.HiddenTimeToLive.None };
+            var times = TimesOf((source ?? target)!, copied) with { KeepsHidden = table.Shape.HiddenTimeToLive == HiddenTimeToLive.Keep };
             var rowChanges = table.Shape.IsAddWins ? RowDifference.ForAddWins(source, target, times)
                 : table.Shape.UnknownTimeToLive > 0 ? RowDifference.ForExpiring(source, target, times)
                 : RowDifference.Between(source, target, times);
@@ -49,6 +46,9 @@ internal sealed class RangeCopy(MigrationLinks links, CqlWriter writer, TableCop
 
         await WriteAsync(changes, copied, cancellationToken);
     }
+
+    private bool NeedsChoice(StoredRow source) => table.Shape is { HiddenTimeToLive: null, MaxTimeToLive: 0 }
+        && (RowDifference.HidesTimeToLive(source) || (table.Shape.DefaultTimeToLive > 0 && source.NewestTime is null));
 
     private CopyTimes TimesOf(StoredRow row, CopiedRows copied)
     {

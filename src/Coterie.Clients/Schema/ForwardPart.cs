@@ -27,6 +27,15 @@ internal sealed partial record ForwardPart(string Text, int? UndoLine, bool IsDo
         return new ForwardPart(isCertain ? Cut(script, markers) : script, undoLine, IsDoubtful: !isCertain && undoLine is not null);
     }
 
+    /// <summary>For a script that is read line by line: whether an undoing part may begin with this line.</summary>
+    /// <param name="hasForwardMarker">Whether an earlier line has marked the forward part. This line may set it.</param>
+    public static bool BeginsUndo(string line, ref bool hasForwardMarker)
+    {
+        var marker = line.AsSpan().TrimStart().StartsWith("--") ? MarkersOf(line).FirstOrDefault() : null;
+        hasForwardMarker |= marker?.Kind == MarkerKind.Up;
+        return marker?.Kind == MarkerKind.Down && (marker.IsCertain || hasForwardMarker);
+    }
+
     /// <summary>Leaves only the line ends of the undoing parts. Each marker ends a statement, because Pillar needs no semicolons.</summary>
     private static string Cut(string script, List<Marker> markers)
     {

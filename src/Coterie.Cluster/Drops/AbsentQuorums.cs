@@ -56,14 +56,24 @@ internal static class AbsentQuorums
         MadeBy owned => KeyspacesAtRisk(metadata, owned.Change),
         AlterTable { Alteration: AddColumns added } alter when metadata.Table(alter.Keyspace, alter.Name) is { } table
             && added.Columns.Any(column => table.Dropped.ContainsKey(column.Name) && table.Column(column.Name) is null) => [alter.Keyspace],
-        CreateTable or DroppingChange or DropChange =>
-            from keyspace in MetadataTransition.Apply(metadata, change).Metadata.Keyspaces.Values
-            from table in keyspace.Tables.Values
-            let last = LastNamed(metadata, keyspace.Name, table.Name)
-            where last is not null && last.Value.Storage != table.StorageId
-            select last.Value.Keyspace,
+        CreateTable or DropChange => Reused(metadata, MetadataTransition.Apply(metadata, change).Metadata),
+        DroppingChange when MetadataTransition.Apply(metadata, change).Metadata is var after =>
+            Reused(metadata, after).Concat(Displaced(metadata, after)),
         _ => [],
     };
+
+    private static IEnumerable<string> Reused(ClusterMetadata before, ClusterMetadata after) =>
+        from keyspace in after.Keyspaces.Values
+        from table in keyspace.Tables.Values
+        let last = LastNamed(before, keyspace.Name, table.Name)
+        where last is not null && last.Value.Storage != table.StorageId
+        select last.Value.Keyspace;
+
+    /// <summary>Only so many drops are kept. The name of one that has to go would be free without a check.</summary>
+    private static IEnumerable<string> Displaced(ClusterMetadata before, ClusterMetadata after) => DroppedThing.AllOf(before)
+        .Where(static thing => !thing.IsTruncated)
+        .ExceptBy(after.StoredTables.Select(static table => table.StorageId), static thing => thing.Tables[0].StorageId)
+        .Select(static thing => thing.Name.Keyspace);
 
     /// <summary>The table that has the name, or else the last one that was dropped under it.</summary>
     private static (string Keyspace, StorageId Storage)? LastNamed(ClusterMetadata metadata, string keyspace, string table) =>

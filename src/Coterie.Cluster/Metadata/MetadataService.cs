@@ -194,7 +194,8 @@ public sealed class MetadataService : IMetadataView, IMetadataChanger, IEpochGat
         }
 
         var before = _log.Current;
-        if (AbsentQuorums.Against(before, change, _liveness.IsAlive) is { } absent)
+        var dated = change.At(_time.GetUtcNow(), before.FormatLevel);
+        if (AbsentQuorums.Against(before, dated, _liveness.IsAlive) is { } absent)
         {
             return new ChangeResult(new ChangeOutcome(before, false, ChangeRefusal.Invalid, AbsentQuorums.Refusal(absent)), null);
         }
@@ -221,7 +222,7 @@ public sealed class MetadataService : IMetadataView, IMetadataChanger, IEpochGat
             }
 
             // Nodes that were cut off a moment ago are noticed only while the change is announced.
-            return warning is not null && outcome.Changed && AbsentQuorums.Against(before, change, _liveness.IsHealthy) is { } late
+            return warning is not null && outcome.Changed && AbsentQuorums.Against(before, dated, _liveness.IsHealthy) is { } late
                 ? throw new MetadataUnavailableException(AbsentQuorums.TooLate(late))
                 : new ChangeResult(outcome, warning);
         }

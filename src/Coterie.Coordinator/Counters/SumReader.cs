@@ -6,6 +6,7 @@ using Coterie.Coordinator.Reads.Reconciliation;
 using Coterie.Coordinator.Reads.Rounds;
 using Coterie.Model.Consistency;
 using Coterie.Model.Reads;
+using Coterie.Model.Schema;
 
 namespace Coterie.Coordinator.Counters;
 
@@ -21,7 +22,9 @@ internal sealed class SumReader(ReadRoundSender rounds)
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     public async ValueTask<(RequestOutcome Outcome, ReadResponse? Rows)> ReadAsync(ReadRequest request, ReplicaSet replicas, byte[] own)
     {
-        var awaitsSecond = request.Requirement is { Scope: RequirementScope.LocalDatacenter, Count: 1 }
+        // LOCAL_ONE arrives as a count. SimpleStrategy has no local scope, so ONE looks the same there.
+        var awaitsSecond = request.Requirement.Count == 1
+            && (request.Requirement.Scope == RequirementScope.LocalDatacenter || request.Keyspace.Replication is SimpleStrategy)
             && TwoCopies.AreAwaited(replicas, request.Requirement with { Share = ReplicaShare.MajorityOrOne }, rounds.Liveness);
         var (requirement, timeout) = awaitsSecond
             ? (request.Requirement.Exactly(2), TwoCopies.ReadWait(request.Timeout))

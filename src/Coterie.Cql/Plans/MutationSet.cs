@@ -90,6 +90,7 @@ public sealed class MutationSet(Action<long> charge)
         if (plan.Table.IsCounter && !isIncrement && Find(plan.Table, token, partitionKey, isIncrement: true) is >= 0 and var earlier)
         {
             _mutations[earlier].Add(entryKey, row, statement, _shared ?? default);
+            _mutations[earlier].HasDeletionsOfIncrements = true;
         }
     }
 

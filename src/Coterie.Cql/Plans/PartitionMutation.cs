@@ -25,12 +25,15 @@ internal sealed class PartitionMutation
 
     public bool IsIncrement { get; private set; }
 
+    /// <summary>Whether some entries are deletions that only remove the increments before them, and are not sent.</summary>
+    public bool HasDeletionsOfIncrements { get; set; }
+
     public bool IsOf(TableSchema table, Token token, ReadOnlySpan<byte> partitionKey) =>
         Token == token && Table.StorageId == table.StorageId && _partitionKey.WrittenSpan.SequenceEqual(partitionKey);
 
     public void Begin(TableSchema table, Token token, ReadOnlySpan<byte> partitionKey, CreationTime created, bool isIncrement, FeedMark? mark)
     {
-        IsIncrement = isIncrement;
+        (IsIncrement, HasDeletionsOfIncrements) = (isIncrement, false);
         _table = table;
         Token = token;
         _entries = 0;
@@ -72,11 +75,11 @@ internal sealed class PartitionMutation
         {
             MutationWriter.Resume(_encoded).Finish();
             _finished = true;
-            if (_order.Matters(_encoded.WrittenSpan))
+            if (HasDeletionsOfIncrements || _order.Matters(_encoded.WrittenSpan))
             {
                 var unordered = _encoded.WrittenSpan.ToArray();
                 _encoded.ResetWrittenCount();
-                _order.Apply(unordered, _encoded, dropsDeletions: IsIncrement);
+                _order.Apply(unordered, _encoded, dropsDeletions: HasDeletionsOfIncrements);
             }
         }
 

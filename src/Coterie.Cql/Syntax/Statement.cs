@@ -5,7 +5,7 @@ namespace Coterie.Cql.Syntax;
 
 internal abstract record Statement
 {
-    /// <summary>Whether a TRUNCATE, a CREATE TABLE or an ALTER TABLE ends with IGNORING ABSENT NODES.</summary>
+    /// <summary>Whether a change of the schema ends with IGNORING ABSENT NODES.</summary>
     public bool IgnoresAbsentNodes { get; init; }
 }
 

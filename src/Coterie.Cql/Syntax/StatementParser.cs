@@ -15,7 +15,8 @@ internal static class StatementParser
 
         var cursor = new Cursor(text);
         var statement = ParseStatement(cursor);
-        if (statement is TruncateStatement or CreateTableStatement or AlterTableStatement && cursor.TryTakeKeyword("ignoring"))
+        if (statement is TruncateStatement or CreateTableStatement or AlterTableStatement or DropTableStatement or DropKeyspaceStatement
+            && cursor.TryTakeKeyword("ignoring"))
         {
             cursor.ExpectKeyword("absent");
             cursor.ExpectKeyword("nodes");

@@ -20,7 +20,8 @@ public sealed class ScriptReaderTests
     [Theory]
     [InlineData("-- +goose Up\nA;\n-- +goose Down\nB;\nC;", "2 A|4 B refused")]
     [InlineData("A;\n  -- down:\nB;", "1 A|3 B refused")]
-    [InlineData("-- up: votes for\nA;\n-- down: votes against\nB;", "2 A|4 B")]
+    [InlineData("-- Up\nA;\n-- Down\nB;", "2 A|4 B refused")]
+    [InlineData("A;\n-- down: for maintenance\nB;", "1 A|3 B")]
     [InlineData("A 'a\n-- down:\n';B;", "1 A 'a\n-- down:\n'|3 B")]
     public void The_part_that_undoes_a_script_is_refused(string script, string steps) => Assert.Equal(steps, Read(script));
 

@@ -359,8 +359,8 @@ public sealed class MigrationTests : IDisposable
     }
 
     [Theory]
-    [InlineData(HiddenTimeToLive.Row, true)]
-    [InlineData(HiddenTimeToLive.None, false)]
+    [InlineData(HiddenTimeToLive.Expire, true)]
+    [InlineData(HiddenTimeToLive.Keep, false)]
     internal async Task A_collection_beside_expiring_values_needs_a_choice(HiddenTimeToLive choice, bool expires)
     {
         await using var source = await PatientCluster.StartAsync(1);
@@ -372,15 +372,17 @@ public sealed class MigrationTests : IDisposable
             source.ContactPoints[0], static text => text.Replace("writetime(\"f\")", "writetime(id)", StringComparison.Ordinal));
 
         Assert.False(await MigrateAsync(source, target, through: old.Address));
-        Assert.Contains("--collection-ttl", _output.ToString(), StringComparison.Ordinal);
+        Assert.Contains("--hidden-ttl", _output.ToString(), StringComparison.Ordinal);
 
         _hiddenTimeToLive = choice;
         Assert.True(await MigrateAsync(source, target, through: old.Address), _output.ToString());
         Assert.Equal(expires, await TextAsync(target, "SELECT ttl(f) FROM k.t") != "null");
     }
 
-    [Fact]
-    public async Task A_row_that_shows_no_TTL_gets_the_default_one()
+    [Theory]
+    [InlineData(HiddenTimeToLive.Expire, @"^3\d\d\d$")]
+    [InlineData(HiddenTimeToLive.Keep, "^null$")]
+    internal async Task A_row_that_shows_no_TTL_needs_a_choice_if_the_table_has_a_default(HiddenTimeToLive choice, string ttl)
     {
         await using var source = await PatientCluster.StartAsync(1);
         await using var target = await PatientCluster.StartAsync(1);
@@ -390,8 +392,11 @@ public sealed class MigrationTests : IDisposable
         using var old = new RewritingProxy(
             source.ContactPoints[0], static text => text.Replace("writetime(\"f\")", "writetime(id)", StringComparison.Ordinal));
 
+        Assert.False(await MigrateAsync(source, target, through: old.Address));
+
+        _hiddenTimeToLive = choice;
         Assert.True(await MigrateAsync(source, target, through: old.Address), _output.ToString());
-        Assert.Matches(@"^3\d\d\d$", await TextAsync(target, "SELECT ttl(f) FROM k.t"));
+        Assert.Matches(ttl, await TextAsync(target, "SELECT ttl(f) FROM k.t"));
     }
 
     [Fact]

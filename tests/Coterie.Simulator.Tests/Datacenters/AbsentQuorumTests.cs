@@ -52,6 +52,22 @@ public sealed class AbsentQuorumTests
     });
 
     [Fact]
+    public void Further_drops_do_not_free_the_name() => Run(BothRegions, static (script, west) =>
+    {
+        script.CutOff(west);
+        script.Wait(20);
+        script.Must("DROP TABLE k.t");
+        var refused = Enumerable.Range(0, 100).Select(i =>
+        {
+            script.Must($"CREATE TABLE k.t{i} (k int PRIMARY KEY)");
+            return $"DROP TABLE k.t{i}";
+        }).First(drop => script.AskOnce(drop, 0).Outcome != CqlOutcome.Ok);
+
+        Assert.Contains("in dc2", script.AskOnce(Create, 0).Text, StringComparison.Ordinal);
+        Assert.Equal(CqlOutcome.Ok, script.AskOnce($"{refused} IGNORING ABSENT NODES", 0).Outcome);
+    });
+
+    [Fact]
     public void A_keyspace_without_the_region_does_not_free_the_name() => Run(BothRegions, static (script, west) =>
     {
         script.CutOff(west);

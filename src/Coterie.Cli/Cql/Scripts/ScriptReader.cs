@@ -17,6 +17,7 @@ internal sealed class ScriptReader(TextReader script, bool isTyped = false) : ID
 
     /// <summary>Whether a comment has marked the rest as the part with which a migration tool undoes the script.</summary>
     private bool _isInUndo;
+    private bool _hasForwardMarker;
 
     /// <summary>
     /// Whether typed text ends inside a statement, a comment or the rows of a COPY. It is valid after the last step has been read.
@@ -73,8 +74,7 @@ internal sealed class ScriptReader(TextReader script, bool isTyped = false) : ID
         foreach (var line in RemainingLines())
         {
             var isCommand = !_splitter.HasPending && (isTyped ? ShellCommand.IsLine(line) : ShellCommand.IsScriptLine(line));
-            _isInUndo |= !isTyped && !_splitter.HasPending && line.AsSpan().TrimStart().StartsWith("--")
-                && ForwardPart.Of(line) is { UndoLine: not null, IsDoubtful: false };
+            _isInUndo |= !isTyped && !_splitter.HasPending && ForwardPart.BeginsUndo(line, ref _hasForwardMarker);
             foreach (var statement in _splitter.Add(line))
             {
                 yield return statement;
@@ -97,7 +97,8 @@ internal sealed class ScriptReader(TextReader script, bool isTyped = false) : ID
     {
         if (_isInUndo)
         {
-            return new ScriptStep(statement, Problem: "a comment marks this as the part that undoes the script: remove one of the two");
+            return new ScriptStep(
+                statement, Problem: "a comment above marks this as the part that undoes the script. Remove that part, or the comment");
         }
 
         if (!statement.Text.StartsWith("COPY", StringComparison.OrdinalIgnoreCase)

@@ -1,14 +1,14 @@
 namespace Coterie.Cli.Migrate.Rows;
 
 /// <summary>
-/// The TTL of a value for which the source shows none, in a row whose other values all expire. Cassandra before 5.0 shows none for
-/// collections.
+/// What becomes of data that may expire, but whose TTL the source does not show: a row with only a key, or a collection before
+/// Cassandra 5.0.
 /// </summary>
 internal enum HiddenTimeToLive
 {
-    /// <summary>It expires with the last other value, as in a row that was inserted with one TTL.</summary>
-    Row,
+    /// <summary>It expires with the last other value of its row, or else after the table's default TTL.</summary>
+    Expire,
 
-    /// <summary>It never expires, as beside a token that alone has a TTL.</summary>
-    None,
+    /// <summary>It never expires.</summary>
+    Keep,
 }

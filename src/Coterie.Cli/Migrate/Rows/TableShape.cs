@@ -38,7 +38,7 @@ internal sealed class TableShape
         IsAddWins = table.IsAddWins;
         IsLeaderBased = table.IsLeaderBased;
         MaxTimeToLive = table.TargetMaxTimeToLive;
-        UnknownTimeToLive = MaxTimeToLive > 0 ? MaxTimeToLive : table.DefaultTimeToLive;
+        DefaultTimeToLive = table.DefaultTimeToLive;
         SourceFitsMaxTimeToLive = table.MaxTimeToLive > 0 && table.MaxTimeToLive <= MaxTimeToLive;
         PartitionKey = [.. table.PartitionKey.Select(static column => column.Name)];
         Clustering = [.. table.Clustering.Select(static column => column.Name)];
@@ -66,7 +66,14 @@ internal sealed class TableShape
     public int MaxTimeToLive { get; }
 
     /// <summary>The TTL of a row for which the source shows none, such as one with only a key; 0 if it does not expire.</summary>
-    public int UnknownTimeToLive { get; }
+    public int UnknownTimeToLive =>
+        MaxTimeToLive > 0 ? MaxTimeToLive : HiddenTimeToLive == Rows.HiddenTimeToLive.Expire ? DefaultTimeToLive : 0;
+
+    /// <summary>The source's <c>default_time_to_live</c> in seconds, or 0.</summary>
+    public int DefaultTimeToLive { get; }
+
+    /// <summary>Null if the user has not chosen.</summary>
+    public HiddenTimeToLive? HiddenTimeToLive { get; init; }
 
     /// <summary>Whether the source has a <c>max_ttl</c> too, and no longer one.</summary>
     public bool SourceFitsMaxTimeToLive { get; }

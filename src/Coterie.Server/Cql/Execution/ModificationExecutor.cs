@@ -75,7 +75,9 @@ internal sealed class ModificationExecutor(CqlServices services, ConditionalExec
             return new StampContext(new WriteTimestamp(timestamp), created)
             {
                 NowSeconds = services.NowSecondsOf(request.Parameters),
-                Writer = request.Session.ClientIdHash,
+
+                // Until the upgrade has ended, a retry through another node must give the same list elements.
+                Writer = services.Metadata.Current.FormatLevel >= TimestampLimits.Since ? request.Session.ClientIdHash : 0,
             };
         }
 

@@ -3,6 +3,7 @@ using Coterie.Coordinator;
 using Coterie.Coordinator.Writes;
 using Coterie.Model.Consistency;
 using Coterie.Model.Mutations;
+using Coterie.Model.Schema;
 using Coterie.Model.Time;
 using Coterie.Protocol;
 using Coterie.Server.Cql.Connections;
@@ -38,13 +39,13 @@ internal sealed class MutationSender(CqlServices services)
             throw ClientErrorException.Invalid($"Consistency level ANY is not supported for counter table {request.Mutations.Table(0).Name}: a counter update cannot be stored as a hint");
         }
 
-        var outcome = await WriteSomeAsync(request, compiled, increments: false);
+        var outcome = await DeleteCountersAsync(request, compiled);
         outcome = await ExceedNewerAsync(
-            outcome, request, compiled, static (self, request, compiled) => self.WriteSomeAsync(request, compiled, increments: false));
+            outcome, request, compiled, static (self, request, compiled) => self.DeleteCountersAsync(request, compiled));
         if (outcome.Outcome.IsSuccess)
         {
             var hasDeleted = outcome.Outcome.Required > 0;
-            var counted = await WriteSomeAsync(request, compiled, increments: true);
+            var counted = await WriteSomeAsync(CounterRequestsOf(request, compiled, increments: true));
             outcome = counted.Outcome.IsSuccess ? outcome : hasDeleted ? counted.AsPossiblyApplied : counted;
         }
 
@@ -71,10 +72,33 @@ internal sealed class MutationSender(CqlServices services)
     private async ValueTask<WriteOutcome> WriteAllAsync(ClientRequest request, CompiledStatement compiled) =>
         CombinedOutcome.Of(await services.Coordinators.Writes.WriteAllAsync(RequestsOf(request, compiled)));
 
-    /// <summary>Writes either only the counter increments or only the other mutations.</summary>
-    private async ValueTask<WriteOutcome> WriteSomeAsync(ClientRequest request, CompiledStatement compiled, bool increments)
+    /// <summary>
+    /// A deletion at a local level first tries to reach a quorum in each region. It would otherwise remove the increments that follow it
+    /// in another region before it has arrived there.
+    /// </summary>
+    private async ValueTask<WriteOutcome> DeleteCountersAsync(ClientRequest request, CompiledStatement compiled)
     {
-        var some = new List<WriteRequest>(1);
+        var deletions = CounterRequestsOf(request, compiled, increments: false);
+        if (!deletions.Exists(static one => one is
+            {
+                Requirement.Scope: RequirementScope.LocalDatacenter,
+                Keyspace.Replication: NetworkTopologyStrategy { ReplicationFactors.Count: > 1 },
+            }))
+        {
+            return await WriteSomeAsync(deletions);
+        }
+
+        var each = compiled.Requirements[(int)ConsistencyLevel.EachQuorum];
+        var everywhere = await WriteSomeAsync(deletions.ConvertAll(one => one with { Requirement = each, Timeout = one.Timeout / 2 }));
+        return everywhere.Outcome.IsSuccess ? everywhere
+            : everywhere.Outcome.Result == RequestResult.Unavailable ? await WriteSomeAsync(deletions)
+            : (await WriteSomeAsync(deletions.ConvertAll(static one => one with { Timeout = one.Timeout / 2 }))).AsPossiblyApplied;
+    }
+
+    /// <summary>Either only the counter increments, or only the other mutations.</summary>
+    private List<WriteRequest> CounterRequestsOf(ClientRequest request, CompiledStatement compiled, bool increments)
+    {
+        var some = new List<WriteRequest>();
         for (var i = 0; i < request.Mutations.Count; i++)
         {
             // Later deletions of the batch may have removed all increments of a partition.
@@ -84,8 +108,12 @@ internal sealed class MutationSender(CqlServices services)
             }
         }
 
-        return some is [var only] ? await services.Coordinators.Writes.WriteAsync(only) : CombinedOutcome.Of(await services.Coordinators.Writes.WriteAllAsync(some));
+        return some;
     }
+
+    private async ValueTask<WriteOutcome> WriteSomeAsync(List<WriteRequest> some) => some is [var only]
+        ? await services.Coordinators.Writes.WriteAsync(only)
+        : CombinedOutcome.Of(await services.Coordinators.Writes.WriteAllAsync(some));
 
     /// <summary>If a replica had a newer node-assigned timestamp, moves the mutations above it and writes them once more.</summary>
     private async ValueTask<WriteOutcome> ExceedNewerAsync(
