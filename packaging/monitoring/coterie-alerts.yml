@@ -35,6 +35,14 @@ groups:
           summary: "{{ $labels.instance }} is dropping hints for another node ({{ $labels.reason }})"
           description: "When that node is back, it gets the rest through repair, which takes longer. Nothing is lost."
           runbook: docs/guide/troubleshooting.md#hints-dropped
+      - alert: CoterieStale
+        expr: max by (instance, keyspace) (coterie_staleness_seconds) > 3600
+        for: 5m
+        labels: { severity: ticket }
+        annotations:
+          summary: "{{ $labels.instance }} may lack writes to {{ $labels.keyspace }} from over an hour ago"
+          description: "A replica is down, or comparisons do not end. coterie status says which."
+          runbook: docs/consistency/staleness.md#the-bound
       - alert: CoterieIncomplete
         expr: coterie_replica_incomplete_groups > 0
         for: 30m

@@ -19,6 +19,12 @@ public sealed class ReplicaReport
     /// <summary>All replicas, whether they were asked or not.</summary>
     public IReadOnlyList<ReplicaAnswer> Replicas { get; }
 
+    /// <summary>How stale the answer can be, if one replica gave it because of <see cref="RequestOptions.MaxStaleness"/>.</summary>
+    public TimeSpan? Staleness => StalenessMs is { } milliseconds ? TimeSpan.FromMilliseconds(milliseconds) : null;
+
+    [JsonInclude]
+    internal long? StalenessMs { get; set; }
+
     internal static ReplicaReport? Parse(ReadOnlySpan<byte> json)
     {
         try

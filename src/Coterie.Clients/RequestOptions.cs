@@ -16,6 +16,12 @@ public sealed class RequestOptions
     /// <summary>How many replicas must answer, in place of the consistency level. Cassandra does not support this.</summary>
     public int? Replicas { get; init; }
 
+    /// <summary>
+    /// Lets a read miss the writes of this much time. One replica then answers it, if that is known to have all earlier ones that the level
+    /// would show. Cassandra ignores it.
+    /// </summary>
+    public TimeSpan? MaxStaleness { get; init; }
+
     /// <summary>The time for the request with all its attempts, or for each page of a query.</summary>
     public TimeSpan? Timeout { get; init; }
 

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Coterie.Cluster.Membership;
 using Coterie.Cluster.Metadata.View;
 using Coterie.Cluster.Ring;
+using Coterie.Cluster.Staleness;
 using Coterie.Cluster.Transport;
 
 namespace Coterie.Cluster;
@@ -26,6 +27,8 @@ public sealed record ClusterContext
 
     /// <summary>Whether this node is leaving the cluster, or has left it.</summary>
     public bool IsLeaving => Metadata.Current is var current && (current.Ring.Leaving.Contains(Self) || !current.Nodes.ContainsKey(Self));
+
+    public Receipts Receipts { get => field ??= new Receipts(Time); init; }
 
     public DepartureGate Gate { get; init; } = new();
 

@@ -26,6 +26,9 @@ public sealed class ReplicaReport
     /// <summary>Whether the keyspace is leader-based, in which case entries show the Raft leader and each replica's lag.</summary>
     public bool IsLeaderBased { get; init; }
 
+    /// <summary>How stale the answer can be, if one replica gave it because the read accepts an age; otherwise null.</summary>
+    public TimeSpan? Staleness { get; set; }
+
     /// <summary>Combines the reports of a request's parts: each replica's slowest reply, newest timestamp and any staleness.</summary>
     /// <param name="reports">The parts' reports; null for a part that has none.</param>
     public static ReplicaReport? Join(params ReadOnlySpan<ReplicaReport?> reports)
@@ -37,6 +40,7 @@ public sealed class ReplicaReport
             {
                 Required = Math.Max(joined.Required, report.Required),
                 Parts = joined.Parts + report.Parts,
+                Staleness = new[] { joined.Staleness, report.Staleness }.Max(),
                 IsLeaderBased = joined.IsLeaderBased || report.IsLeaderBased,
                 Replicas = [.. joined.Replicas.Concat(report.Replicas).GroupBy(static entry => entry.Node).Select(static of => of.Aggregate(ReplicaReportEntry.Join))],
             };

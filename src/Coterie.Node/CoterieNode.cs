@@ -9,6 +9,7 @@ using Coterie.Cluster.Membership;
 using Coterie.Cluster.Metadata;
 using Coterie.Cluster.Metadata.View;
 using Coterie.Cluster.Ring;
+using Coterie.Cluster.Staleness;
 using Coterie.Cluster.Transport;
 using Coterie.Coordinator.Hints;
 using Coterie.Coordinator.Writes;
@@ -173,6 +174,9 @@ public sealed class CoterieNode : IAsyncDisposable
 
     /// <summary>The anti-entropy repair service. Null until the node is a member.</summary>
     public RepairService? Repair => _replica?.AntiEntropy.Repair;
+
+    /// <summary>How stale this node's copy of each leaderless table can be, for each other replica.</summary>
+    public IReadOnlyList<PeerBound> Staleness => _cluster?.Context is { } known ? known.Receipts.Bounds(known.Self, known.Maps) : [];
 
     /// <summary>The status of each Raft group that this node is a member of.</summary>
     public IReadOnlyList<GroupStatus> Groups => _replica?.Groups.Status() ?? [];

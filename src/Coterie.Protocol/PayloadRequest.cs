@@ -9,6 +9,7 @@ namespace Coterie.Protocol;
 /// <c>coterie.required</c>: how many replicas must reply, overriding the consistency level; four big-endian bytes or ASCII digits. These
 /// are unambiguous: the count is at most the number of nodes, so its first byte is zero, which is not an ASCII digit.
 /// <c>coterie.id</c>: a 16-byte idempotency key for a counter increment, so that a retry counts only once.
+/// <c>coterie.staleness</c>: the age that a read accepts, in milliseconds, as ASCII digits.
 /// <c>coterie.vote</c>, with any value: requests a replica report in the response's payload.
 /// <c>coterie.any-timestamp</c>, with any value: the timestamps are copied or chosen on purpose, so their limits do not apply.
 /// <c>traceparent</c>: the client's trace that the request belongs to (W3C Trace Context).
@@ -18,6 +19,7 @@ public readonly record struct PayloadRequest(int Required, bool WantsReport)
 {
     public const string ReportKey = "coterie.vote";
     public const string RequiredKey = "coterie.required";
+    public const string StalenessKey = "coterie.staleness";
     public const string IdKey = "coterie.id";
     public const string AnyTimestampKey = "coterie.any-timestamp";
 
@@ -32,6 +34,9 @@ public readonly record struct PayloadRequest(int Required, bool WantsReport)
 
     public bool HasAnyTimestamp { get; init; }
 
+    /// <summary>Null if the payload has none.</summary>
+    public TimeSpan? MaxStaleness { get; init; }
+
     /// <summary>The W3C traceparent value as received. Null if the payload has none.</summary>
     public string? TraceParent { get; init; }
 
@@ -44,6 +49,7 @@ public readonly record struct PayloadRequest(int Required, bool WantsReport)
         var wantsReport = false;
         var hasAnyTimestamp = false;
         Guid? id = null;
+        TimeSpan? staleness = null;
         string? traceParent = null;
         var count = reader.ReadCount(bytesEach: 6);
         for (var i = 0; i < count; i++)
@@ -62,6 +68,12 @@ public readonly record struct PayloadRequest(int Required, bool WantsReport)
             {
                 required = ReadRequired(value.GetValueOrDefault().Span);
             }
+            else if (key.SequenceEqual("coterie.staleness"u8))
+            {
+                staleness = int.TryParse(value.GetValueOrDefault().Span, NumberStyles.None, CultureInfo.InvariantCulture, out var accepted)
+                    ? TimeSpan.FromMilliseconds(accepted)
+                    : throw ClientErrorException.Invalid($"The payload's {StalenessKey} must be up to {int.MaxValue} ms, in digits");
+            }
             else if (key.SequenceEqual("coterie.id"u8))
             {
                 id = value is { Length: 16 } bytes ? new Guid(bytes.Span, bigEndian: true) : throw ClientErrorException.Invalid($"The payload's {IdKey} has not 16 bytes");
@@ -72,24 +84,33 @@ public readonly record struct PayloadRequest(int Required, bool WantsReport)
             }
         }
 
-        return new PayloadRequest(required, wantsReport) { Id = id, TraceParent = traceParent, HasAnyTimestamp = hasAnyTimestamp };
+        return new PayloadRequest(required, wantsReport)
+        {
+            Id = id,
+            TraceParent = traceParent,
+            HasAnyTimestamp = hasAnyTimestamp,
+            MaxStaleness = staleness,
+        };
     }
 
     /// <summary>Begins a request frame with these options as its custom payload, or without a payload if none is set.</summary>
     public void BeginFrame(FrameWriter frame, FrameFlags flags)
     {
         var keys = (WantsReport ? 1 : 0) + (Required > 0 ? 1 : 0) + (Id is null ? 0 : 1) + (TraceParent is null ? 0 : 1)
-            + (HasAnyTimestamp ? 1 : 0);
+            + (HasAnyTimestamp ? 1 : 0) + (MaxStaleness is null ? 0 : 1);
         frame.BeginFrame(keys > 0 ? flags | FrameFlags.CustomPayload : flags);
         if (keys > 0)
         {
             frame.WriteShort(keys);
             Write(ReportKey, WantsReport ? [] : null);
-            Write(RequiredKey, Required > 0 ? Encoding.ASCII.GetBytes(Required.ToString(CultureInfo.InvariantCulture)) : null);
+            Write(RequiredKey, Required > 0 ? Digits(Required) : null);
+            Write(StalenessKey, MaxStaleness is { } staleness ? Digits((int)Math.Min(staleness.TotalMilliseconds, int.MaxValue)) : null);
             Write(AnyTimestampKey, HasAnyTimestamp ? [] : null);
             Write(IdKey, Id?.ToByteArray(bigEndian: true));
             Write("traceparent", TraceParent is null ? null : Encoding.ASCII.GetBytes(TraceParent));
         }
+
+        static byte[] Digits(int number) => Encoding.ASCII.GetBytes(number.ToString(CultureInfo.InvariantCulture));
 
         void Write(string key, byte[]? value)
         {

@@ -15,6 +15,8 @@ namespace Coterie.Repair;
 /// </summary>
 public sealed class RepairService : BackgroundLoop
 {
+    private const int RenewalsPerInterval = 4;
+
     private static readonly TimeSpan Tick = TimeSpan.FromSeconds(1);
 
     /// <summary>How long a background comparison may keep those of other tables waiting.</summary>
@@ -36,6 +38,7 @@ public sealed class RepairService : BackgroundLoop
     private readonly RunningComparisons _running = new();
     private readonly IdlePairs _resting = new();
     private ClusterMetadata? _followed;
+    private TimeSpan _nextRenewal;
     private List<RepairTarget> _targets = [];
 
     public RepairService(RepairParts parts)
@@ -97,12 +100,14 @@ public sealed class RepairService : BackgroundLoop
     {
         Dictionary<NodeId, TableMarks> marks = [];
         TimeSpan? asked = null;
+        await RenewReceiptsAsync();
         while (Next() is var (target, kind))
         {
+            await RenewReceiptsAsync();
             if (!kind.IsAwaited && (asked is not { } at || Now - at > MarksAgeMax))
             {
                 var began = _parts.Cluster.Time.GetUtcNow();
-                marks = await AskMarksAsync();
+                marks = await AskMarksAsync(_targets.Select(static one => one.Peer).Append(_parts.Cluster.Self).Distinct().Order());
                 asked = Now;
                 SkipIdlePairs(marks, began);
                 continue;
@@ -118,6 +123,22 @@ public sealed class RepairService : BackgroundLoop
 
             // A comparison with a far peer mostly waits for round trips, so the next one starts at once.
             await (kind is { IsFar: true, IsAwaited: false } ? RecordEndedAsync() : WaitForTurnAsync(task));
+        }
+    }
+
+    /// <summary>Keeps the bounds of idle tables as low as those of the tables that are compared in each interval.</summary>
+    private async Task RenewReceiptsAsync()
+    {
+        if (Now < _nextRenewal)
+        {
+            return;
+        }
+
+        _nextRenewal = Now + (_parts.Options.Interval / RenewalsPerInterval);
+        var (receipts, asked) = (_parts.Cluster.Receipts, _parts.Cluster.Receipts.Now);
+        foreach (var (peer, marks) in await AskMarksAsync(receipts.IdlePeers(_parts.Options.Interval)))
+        {
+            receipts.Renew(peer, marks, asked);
         }
     }
 
@@ -202,6 +223,7 @@ public sealed class RepairService : BackgroundLoop
         _followed = metadata;
         _targets = _comparer.Targets();
         _comparer.ForgetAllBut(_targets);
+        _parts.Cluster.Receipts.Prune(_parts.Cluster.Maps);
         _resting.Keep(_targets.Select(static target => target.Key).ToHashSet(StringComparer.Ordinal));
         using (_lock.Enter())
         {
@@ -213,10 +235,9 @@ public sealed class RepairService : BackgroundLoop
         PairMarks.Of(target.Table.StorageId.Value, marks.GetValueOrDefault(_parts.Cluster.Self), marks.GetValueOrDefault(target.Peer));
 
     /// <summary>Fetches the live nodes' change marks, which reveal idle tables. Omits nodes without a valid reply.</summary>
-    private async Task<Dictionary<NodeId, TableMarks>> AskMarksAsync()
+    private async Task<Dictionary<NodeId, TableMarks>> AskMarksAsync(IEnumerable<NodeId> nodes)
     {
         var marks = new Dictionary<NodeId, TableMarks>();
-        var nodes = _targets.Select(static target => target.Peer).Append(_parts.Cluster.Self).Distinct().Order();
         var asked = nodes.Where(_parts.Cluster.Liveness.IsAlive)
             .Select(node => (node, _parts.Cluster.Messenger.AskAsync(node, Verb.TreeMarks, [], MarksTimeout, Stopping)))
             .ToList();

@@ -83,7 +83,7 @@ public sealed class EveryPageTests(ConsoleInBrowser console)
     public async Task The_tables_of_the_cluster_and_the_name_of_a_table_are_read_without_scrolling_sideways(int width)
     {
         await using var page = await console.OpenAsync("cluster", width);
-        await Expect(page.Page.Locator("#equal")).ToBeVisibleAsync();
+        await Expect(page.Page.Locator("#staleness")).ToBeVisibleAsync();
         await PageChecks.NothingScrollsSidewaysAsync(page);
 
         await QueryPageTests.DoAsync(

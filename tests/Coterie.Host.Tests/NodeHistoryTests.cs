@@ -17,7 +17,7 @@ public sealed class NodeHistoryTests
         Assert.Empty(history.Report().Samples);
 
         // Bucket 8 is from 768 to 1,024 µs, and bucket 16 from 12,288 to 16,384 µs.
-        _reading = _reading with { Requests = 1_250, Errors = 12, Reads = Buckets((0, 1_000), (8, 80), (16, 20)), HintsWaiting = 3, DiskBytes = 4_096, SecondsSinceEqual = 42, PairsNeverEqual = 1 };
+        _reading = _reading with { Requests = 1_250, Errors = 12, Reads = Buckets((0, 1_000), (8, 80), (16, 20)), HintsWaiting = 3, DiskBytes = 4_096, SecondsStale = 42, BoundsUnknown = 1 };
         _time.Advance(NodeHistory.Period);
         history.Sample();
         _time.Advance(TimeSpan.FromSeconds(4));
@@ -26,7 +26,7 @@ public sealed class NodeHistoryTests
             new HistorySample
             {
                 SecondsAgo = 4, RequestsPerSecond = 25, ErrorsPerSecond = 0.5, Reads = new(0.928, 16.179), HintsWaiting = 3,
-                DiskBytes = 4_096, SecondsSinceEqual = 42, PairsNeverEqual = 1,
+                DiskBytes = 4_096, SecondsStale = 42, BoundsUnknown = 1,
             },
             Assert.Single(history.Report().Samples));
     }

@@ -69,7 +69,7 @@ public sealed class RepairJobsTests
         var metadata = With(Shop with { Tables = Shop.Tables.Add("cart", Table("cart")).Add("empty", Table("empty")) });
 
         var reports = ClusterReports.Tables(
-            metadata, [new RepairPair("shop", "cart", peer, now - TimeSpan.FromSeconds(3), null), new RepairPair("shop", "gone", peer, null, "x")], now);
+            metadata, [new RepairPair("shop", "cart", peer, now - TimeSpan.FromSeconds(3), null), new RepairPair("shop", "gone", peer, null, "x")], [], now);
 
         Assert.Equal(2, reports.Count);
         Assert.Equal(new PairReport(peer.ToString(), 3, null), Assert.Single(reports[0].Pairs));

@@ -188,3 +188,16 @@ tests:
           - { labels: '{alertname="CoterieDiskNearlyFull", instance="low"}', value: 1 }
           - { labels: '{alertname="CoterieDiskFull", instance="full"}', value: 1 }
           - { labels: '{alertname="CoterieWritesStall", instance="stalled"}', value: 1 }
+  - interval: 1m
+    input_series:
+      - { series: 'coterie_staleness_seconds{instance="a", keyspace="shop", table="cart", peer="c"}', values: 3500+60x10 }
+      - { series: 'coterie_staleness_seconds{instance="b", keyspace="shop", table="cart", peer="a"}', values: 60x10 }
+    alert_rule_test:
+      - alertname: CoterieStale
+        eval_time: 9m
+        exp_alerts:
+          - exp_labels: { severity: ticket, instance: a, keyspace: shop }
+            exp_annotations:
+              summary: "a may lack writes to shop from over an hour ago"
+              description: "A replica is down, or comparisons do not end. coterie status says which."
+              runbook: docs/consistency/staleness.md#the-bound

@@ -5,6 +5,7 @@ using Coterie.Cli.Cql.Copy;
 using Coterie.Cli.Cql.Editing;
 using Coterie.Cli.Cql.Scripts;
 using Coterie.Clients.Cql;
+using Coterie.Host.Configuration;
 using Coterie.Model.Consistency;
 using Coterie.Model.Schema;
 using Coterie.Protocol;
@@ -29,6 +30,7 @@ internal sealed class CqlShell(CqlServer server, ConsistencyLevel? level, ShellO
     private NodeLink _link = new(server);
     private ConsistencyLevel? _chosenLevel = level;
     private ConsistencyLevel _serialLevel = ConsistencyLevel.Serial;
+    private TimeSpan? _maxStaleness;
     private bool _isPaging = true;
     private int? _pageRows;
     private bool _isTracing;
@@ -155,6 +157,7 @@ internal sealed class CqlShell(CqlServer server, ConsistencyLevel? level, ShellO
             var connection = await ConnectionAsync(cancellationToken);
             connection.IsTraced = _isTracing;
             connection.SerialLevel = _serialLevel;
+            connection.MaxStaleness = _maxStaleness;
             var pageRows = (_isPaging ? _pageRows : null) ?? (StopsAtPages ? PageRows : PipePageRows);
             var result = await connection.QueryAsync(statement, Level, pageRows, state, cancellationToken);
             Keyspace = result.Keyspace ?? Keyspace;
@@ -233,6 +236,8 @@ internal sealed class CqlShell(CqlServer server, ConsistencyLevel? level, ShellO
                 return SetConsistency(argument);
             case ShellCommandKind.SerialConsistency:
                 return SetSerialConsistency(argument);
+            case ShellCommandKind.Staleness:
+                return SetStaleness(argument);
             case ShellCommandKind.Tracing:
                 _isTracing = ShellCommand.IsOn(argument) ?? _isTracing;
                 return Say($"Tracing is {(_isTracing ? "on" : "off")}");
@@ -353,6 +358,15 @@ internal sealed class CqlShell(CqlServer server, ConsistencyLevel? level, ShellO
         }
 
         return Say($"Consistency level {ConsistencyLevelNames.Format(Level)}");
+    }
+
+    private bool SetStaleness(string age)
+    {
+        _maxStaleness = age.Length == 0 ? _maxStaleness
+            : age.Equals("off", StringComparison.OrdinalIgnoreCase) ? null
+            : Duration.TryParse(age, out var accepted) ? accepted
+            : throw new FormatException("STALENESS takes a duration such as 2min, or OFF");
+        return Say(_maxStaleness is { } most ? $"Reads may miss the writes of the last {Duration.Format(most)}" : "Reads accept no age");
     }
 
     private bool SetSerialConsistency(string name)

@@ -10,6 +10,7 @@ internal enum ShellCommandKind
     Help,
     Consistency,
     SerialConsistency,
+    Staleness,
     Describe,
     Source,
     Copy,
@@ -26,7 +27,7 @@ internal enum ShellCommandKind
     Unsupported,
 }
 
-/// <summary>Parses the shell's own commands, which are not CQL. Except for JSON, they have the same names as in cqlsh.</summary>
+/// <summary>Parses the shell's own commands, which are not CQL. Except for JSON and STALENESS, they have the same names as in cqlsh.</summary>
 internal static class ShellCommand
 {
     private static readonly SearchValues<char> WordEnds = SearchValues.Create(" \t\r\n';");
@@ -37,6 +38,8 @@ internal static class ShellCommand
           CONSISTENCY [LEVEL]   show or set the consistency level
           SERIAL CONSISTENCY [SERIAL | LOCAL_SERIAL]
                                 show or set which replicas agree on writes with IF
+          STALENESS [2min | OFF]
+                                show or set the age that reads accept
           TRACING [ON | OFF]    show where each statement spends its time
           ELAPSED [ON | OFF]    show how long each statement takes
           PAGING [ON | OFF | n] stop after each page of n rows, or show all
@@ -69,6 +72,7 @@ internal static class ShellCommand
     {
         ["CONSISTENCY"] = ConsistencyLevelNames.All,
         ["SERIAL"] = "SERIAL CONSISTENCY SERIAL, SERIAL CONSISTENCY LOCAL_SERIAL",
+        ["STALENESS"] = "OFF",
         ["TRACING"] = "ON, OFF",
         ["PAGING"] = "ON, OFF",
         ["EXPAND"] = "ON, OFF",
@@ -115,6 +119,7 @@ internal static class ShellCommand
             ("EXIT" or "QUIT", false) => ShellCommandKind.Exit,
             ("HELP" or "?", _) when argument.All(CqlTokens.IsWordPart) => ShellCommandKind.Help,
             ("CONSISTENCY", _) when !argument.Contains(' ', StringComparison.Ordinal) => ShellCommandKind.Consistency,
+            ("STALENESS", _) => ShellCommandKind.Staleness,
             ("DESCRIBE" or "DESC", true) => ShellCommandKind.Describe,
             ("SOURCE", true) => ShellCommandKind.Source,
             ("COPY", true) => ShellCommandKind.Copy,

@@ -47,6 +47,7 @@ internal static class TakeOverCommand
     private static async Task<int> RunAsync(
         AdminClient client, IPEndPoint contact, string[] named, string? datacenter, bool isConfirmed, CancellationToken cancellationToken)
     {
+        var began = DateTimeOffset.UtcNow;
         var status = await client.GetAsync(contact, "/api/status", AdminJson.Default.StatusReport, cancellationToken);
         if (Array.Find(named, name => NamedNode.Find(status.Nodes, name) is null) is { } unknown)
         {
@@ -81,6 +82,13 @@ internal static class TakeOverCommand
             }
 
             Console.WriteLine(string.Join(Environment.NewLine, TakeOverLosses.Of(asked, status.Nodes, gone, datacenter)));
+            var remaining = status with { Nodes = [.. status.Nodes.Except(gone).Where(static node => !node.Removed)] };
+            var survivors = await NodeView.AllAsync(client, contact, remaining, cancellationToken);
+            if (TakeOverLosses.Since([.. survivors.Select(static view => view.Report)], gone, began) is { } since)
+            {
+                Console.WriteLine(since);
+            }
+
             StillRunning(status, gone).ToList().ForEach(Console.WriteLine);
             if (await Removal.ConfirmAsync(isConfirmed, "Continue without them?") is { } exitCode)
             {

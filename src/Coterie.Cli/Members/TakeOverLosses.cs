@@ -52,6 +52,19 @@ internal static class TakeOverLosses
         }
     }
 
+    /// <summary>Says from which time the lost nodes' writes to leaderless tables may be missing; null if no survivor shares any.</summary>
+    /// <param name="survivors">The status of each remaining node, or null.</param>
+    /// <param name="asked">A time before they were asked.</param>
+    public static string? Since(IReadOnlyList<StatusReport?> survivors, IReadOnlyList<PeerReport> gone, DateTimeOffset asked)
+    {
+        var ages = survivors.SelectMany(static status => status?.Tables ?? []).SelectMany(static table => table.Bounds ?? [])
+            .Where(bound => gone.Any(node => node.Id == bound.Peer)).Select(static bound => bound.Seconds).ToList();
+        return ages.Count == 0 ? null
+            : ages.Contains(null) || survivors.Contains(null) ? "It is unknown from which time writes to leaderless tables may be lost."
+            : $"In leaderless tables with a surviving copy, writes that were acknowledged before {asked.AddSeconds(-ages.Max()!.Value):u} "
+                + "are here. Later ones may be lost.";
+    }
+
     private static IEnumerable<string> OfTables(RecoveryReport report) =>
     [
         .. report.StoppedTables.Select(static table =>

@@ -97,7 +97,7 @@ internal static class StatusCommand
         {
             var nameOf = NamedNode.Naming(json);
             PrintJson(new ClusterStatus(
-                first.Cluster, first.ClusterId, views, TableEquality.Of(views, nameOf), GroupView.Of(views, nameOf), survey.Recovery,
+                first.Cluster, first.ClusterId, views, TableStaleness.Of(views, nameOf), GroupView.Of(views, nameOf), survey.Recovery,
                 findings, survey.Processors?.Processors, survey.Advice(), KeyspaceAvailability.Of(survey)));
         }
         else
@@ -154,7 +154,7 @@ internal sealed record ClusterStatus(
     string? Cluster,
     string? ClusterId,
     IReadOnlyList<NodeView> Nodes,
-    IReadOnlyList<TableEquality> Tables,
+    IReadOnlyList<TableStaleness> Tables,
     IReadOnlyList<GroupView> Groups,
     RecoveryReport? Recovery,
     IReadOnlyList<Finding> Findings,

@@ -16,7 +16,7 @@ internal static class StatusText
             ShowNodes(first, views, survey);
             GroupTable.Show(GroupView.Of(views, NamedNode.Naming(json: false)));
             var silent = views.Where(static view => view.Report is null).Select(static view => view.Node.Label);
-            EqualityTable.Show(TableEquality.Of(views, NamedNode.Naming(json: false)), [.. silent]);
+            StalenessTable.Show(TableStaleness.Of(views, NamedNode.Naming(json: false)), [.. silent]);
         }
 
         // These come last, so that a long list of tables does not push them off the screen.

@@ -20,6 +20,9 @@ internal sealed class NodeClient(Connection connection) : IAsyncDisposable
     /// <summary>The serial consistency of conditional writes, SERIAL or LOCAL_SERIAL. Null for the server's default.</summary>
     public ConsistencyLevel? SerialLevel { get; set; }
 
+    /// <inheritdoc cref="RequestOptions.MaxStaleness"/>
+    public TimeSpan? MaxStaleness { get; set; }
+
     /// <summary>Completes when the connection has broken or has been closed.</summary>
     public Task Closed => connection.Closed;
 
@@ -47,7 +50,14 @@ internal sealed class NodeClient(Connection connection) : IAsyncDisposable
         QueryAsync(statement, new RequestParameters(level) { PageSize = pageSize, PagingState = pagingState }, cancellationToken);
 
     public Task<CqlResult> QueryAsync(string statement, RequestParameters parameters, CancellationToken cancellationToken) =>
-        AskAsync(frame => (parameters with { IsTraced = IsTraced, SerialLevel = SerialLevel }).WriteQuery(frame, statement), cancellationToken);
+        AskAsync(
+            frame => (parameters with
+            {
+                IsTraced = IsTraced,
+                SerialLevel = SerialLevel,
+                Payload = parameters.Payload with { MaxStaleness = MaxStaleness ?? parameters.Payload.MaxStaleness },
+            }).WriteQuery(frame, statement),
+            cancellationToken);
 
     public async Task<ReadOnlyMemory<byte>> PrepareAsync(string statement, CancellationToken cancellationToken) =>
         (await AskAsync(frame => RequestFrames.WritePrepare(frame, statement), cancellationToken)).PreparedId

@@ -33,6 +33,7 @@ internal sealed class Execution
     {
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(options.PageSize ?? 1, nameof(options.PageSize));
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(options.Replicas ?? 1, nameof(options.Replicas));
+        ArgumentOutOfRangeException.ThrowIfNegative(options.MaxStaleness?.Ticks ?? 0, nameof(options.MaxStaleness));
         if (options.Timeout <= TimeSpan.Zero && options.Timeout != Timeout.InfiniteTimeSpan)
         {
             throw new ArgumentOutOfRangeException(nameof(options), options.Timeout, "The timeout must be positive.");
@@ -247,6 +248,7 @@ internal sealed class Execution
                 : new(_options.Replicas ?? 0, _options.ReportReplicas)
                 {
                     Id = _history?.Id,
+                    MaxStaleness = _options.MaxStaleness,
                     TraceParent = activity is { Recorded: true } ? activity.Id : null,
 
                     // The node would take an earlier timestamp that the caller chose for a slow clock.

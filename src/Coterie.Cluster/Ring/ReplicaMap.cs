@@ -12,6 +12,7 @@ public sealed class ReplicaMap
     private readonly long[] _ends;
     private readonly ReplicaSet[] _sets;
     private readonly ReplicaSet[] _writtenTo;
+    private readonly ReplicaGroup[] _groups;
     private readonly IReadOnlyList<PlacedRange> _placed;
 
     private ReplicaMap(IReadOnlyList<PlacedRange> placed, ImmutableSortedSet<NodeId> gone, ReplicationStrategy strategy, ReplicationStrategy toCome, string localDatacenter)
@@ -24,6 +25,14 @@ public sealed class ReplicaMap
         ReplicationFactors = strategy.FactorsSeenFrom(localDatacenter);
         Ranges = InOrder(_ends, _sets);
         Groups = ReplicaGroup.Of(placed, gone);
+        _groups = new ReplicaGroup[_ends.Length];
+        foreach (var group in Groups)
+        {
+            foreach (var span in group.Ranges)
+            {
+                _groups.AsSpan(IndexOf(new Token(span.Start.Value + 1))..(IndexOf(span.End) + 1)).Fill(group);
+            }
+        }
     }
 
     /// <summary>The keyspace's replication factor in each data centre. SimpleStrategy's whole factor is listed under this node's data centre.</summary>
@@ -51,22 +60,8 @@ public sealed class ReplicaMap
     /// <summary>Whether the token is moving to other replicas.</summary>
     public bool IsMoving(Token token) => LookupForWrite(token) is var replicas && (replicas.Answering < replicas.Count || replicas.Present < replicas.Count);
 
-    /// <summary>The token's replica group; null before bootstrap. A linear scan: not for use on every request.</summary>
-    public ReplicaGroup? GroupOf(Token token)
-    {
-        foreach (var group in Groups)
-        {
-            foreach (var span in group.Ranges)
-            {
-                if (span.Contains(token))
-                {
-                    return group;
-                }
-            }
-        }
-
-        return null;
-    }
+    /// <summary>The token's replica group; null before bootstrap.</summary>
+    public ReplicaGroup? GroupOf(Token token) => _ends.Length == 0 ? null : _groups[IndexOf(token)];
 
     /// <summary>For each node the fraction of the ring it is a replica of: the fractions add up to the number of copies.</summary>
     public ImmutableSortedDictionary<NodeId, double> Ownership()
@@ -86,14 +81,11 @@ public sealed class ReplicaMap
         return owned.ToImmutableSortedDictionary();
     }
 
-    private ReplicaSet In(ReplicaSet[] sets, Token token)
+    private ReplicaSet In(ReplicaSet[] sets, Token token) => _ends.Length == 0 ? ReplicaSet.Empty : sets[IndexOf(token)];
+
+    private int IndexOf(Token token)
     {
         var ends = _ends;
-        if (ends.Length == 0)
-        {
-            return ReplicaSet.Empty;
-        }
-
         var low = 0;
         var high = ends.Length - 1;
         while (low < high)
@@ -109,7 +101,7 @@ public sealed class ReplicaMap
             }
         }
 
-        return sets[low];
+        return low;
     }
 
     private static ImmutableArray<TokenRange> InOrder(long[] ends, ReplicaSet[] sets)

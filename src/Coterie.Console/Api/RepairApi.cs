@@ -27,7 +27,7 @@ internal static class RepairApi
         {
             ["get"] = Describe(
                 "replicas",
-                "Lists the nodes, the pending hints, and when the replicas of each table were last known to be equal",
+                "Lists the nodes, the pending hints, and how stale the replicas of each table can be",
                 RepairPageJson.Default.RepairOverview),
         };
         paths[Tree] = new JsonObject

@@ -14,7 +14,7 @@ namespace Coterie.WebConsole.Cluster;
 /// <param name="GroupsLed">The number of Raft groups that have a leader.</param>
 /// <param name="Tables">The repair status of the tables, worst first, up to a limit.</param>
 /// <param name="TablesTotal">The number of tables, including unlisted ones.</param>
-/// <param name="TablesNever">The number of tables with a replica pair that has not been found equal since a node started.</param>
+/// <param name="TablesUnknown">The number of tables whose bound is unknown.</param>
 /// <param name="Rings">One token ring for each data centre.</param>
 public sealed record ClusterReport(
     string? Cluster,
@@ -29,7 +29,7 @@ public sealed record ClusterReport(
     int GroupsLed,
     IReadOnlyList<TableLine> Tables,
     int TablesTotal,
-    int TablesNever,
+    int TablesUnknown,
     IReadOnlyList<Ring> Rings)
 {
     /// <summary>The progress of range movement between nodes, for display; null if no range is moving.</summary>
@@ -155,16 +155,14 @@ public enum Opinion
 /// <param name="At">The nodes that store the hints.</param>
 public sealed record HintLine(string For, IReadOnlyList<string> At, long Count, long Bytes, double OldestSeconds);
 
-/// <param name="SecondsSinceEqual">
-/// The time since the most lagging replica pair was last found equal in every range. Null if there is no pair, or if some pair has not been
-/// found equal since a node started.
-/// </param>
-/// <param name="Worst">The most lagging replica pair; null if there is no pair.</param>
-/// <param name="Pairs">The number of replica pairs that the reachable nodes compare.</param>
-/// <param name="PairsNever">The number of those pairs that have not been found equal yet.</param>
+/// <param name="SecondsStale">The greatest bound of the nodes that have answered. Null if one is unknown, or there is none.</param>
+/// <param name="Regions">The bound in each region, with those of its nodes.</param>
 /// <param name="Failure">The error of the last failed comparison; null if none failed.</param>
-public sealed record TableLine(string Keyspace, string Table, double? SecondsSinceEqual, string? Worst, int Pairs, int PairsNever, string? Failure)
+public sealed record TableLine(string Keyspace, string Table, double? SecondsStale, IReadOnlyList<RegionBound> Regions, string? Failure)
 {
+    /// <summary>Whether the table should have a bound, and has none.</summary>
+    internal bool IsUnknown => SecondsStale is null && (Regions.Count > 0 || WhyNoPairs is null);
+
     /// <summary>Why the table has no pairs of replicas, as text to show in place of a time; null if it has some.</summary>
     public string? WhyNoPairs { get; init; }
 }

@@ -41,7 +41,7 @@ internal static class ClusterView
             leaders.Led,
             [.. tables.Take(TablesMax)],
             tables.Count,
-            tables.Count(static table => table.PairsNever > 0),
+            tables.Count(static table => table.IsUnknown),
             rings)
         {
             Moving = MovingRanges.Describe(reports),
@@ -208,11 +208,13 @@ internal static class ClusterView
 
     private static List<TableLine> Tables(ClusterSnapshot moment, Dictionary<string, string> names) =>
     [
-        .. TablePairs.Of(moment.Answers.Where(static answer => answer.Status is not null).Select(static answer => (answer.Name, answer.Status!)))
+        .. TablePairs.Of(
+                moment.Answers.Where(static answer => answer.Status is not null).Select(static answer => (answer.Name, answer.Status!)),
+                peer => names.GetValueOrDefault(peer.Id, peer.Label))
             .Select(pairs => TableOf(pairs, names))
             .OrderByDescending(static table => table.Failure is not null)
-            .ThenByDescending(static table => table.PairsNever > 0)
-            .ThenByDescending(static table => table.SecondsSinceEqual ?? -1)
+            .ThenByDescending(static table => table.IsUnknown)
+            .ThenByDescending(static table => table.SecondsStale ?? -1)
             .ThenBy(static table => table.Keyspace, StringComparer.Ordinal)
             .ThenBy(static table => table.Table, StringComparer.Ordinal),
     ];
@@ -220,10 +222,8 @@ internal static class ClusterView
     private static TableLine TableOf(TablePairs pairs, Dictionary<string, string> names) => new(
         pairs.Keyspace,
         pairs.Table,
-        pairs.SecondsSinceEqual,
-        pairs.Worst is { } worst ? $"{worst.By} and {names.GetValueOrDefault(worst.Pair.Peer, worst.Pair.Peer)}" : null,
-        pairs.Pairs.Count,
-        pairs.NeverEqual,
+        pairs.SecondsStale,
+        pairs.Regions,
         pairs.Failed.FirstOrDefault() is { Pair: { } failed } first ? TablePairs.Named($"{first.By} could not compare with {failed.Peer}: {failed.Failure}", names) : null)
     {
         WhyNoPairs = pairs.WhyNoPairs,

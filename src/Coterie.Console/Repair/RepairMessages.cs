@@ -23,9 +23,9 @@ public sealed record RepairOverview(IReadOnlyList<RepairNode> Nodes, IReadOnlyLi
 public sealed record RepairNode(string Id, string Name, bool Answers, bool Up);
 
 /// <param name="Pairs">The number of replica pairs that reachable nodes compare; 0 for a table without Merkle trees.</param>
-/// <param name="SecondsSinceEqual">The time since all pairs were last known to be equal; null if that is unknown for any pair.</param>
+/// <param name="SecondsStale">The replicas that answer have all writes older than this; null if that is unknown for one.</param>
 /// <param name="Failure">The error of the last failed comparison; null if none failed.</param>
-public sealed record RepairTable(string Keyspace, string Name, int Pairs, double? SecondsSinceEqual, string? Failure)
+public sealed record RepairTable(string Keyspace, string Name, int Pairs, double? SecondsStale, string? Failure)
 {
     /// <summary>Why the table has no pairs of replicas, as text to show in place of a time; null if it has some.</summary>
     public string? WhyNoPairs { get; init; }

@@ -42,6 +42,9 @@ public readonly record struct ReadRequest(
     /// </summary>
     public bool WithDeletions { get; init; }
 
+    /// <summary>If set, the read need only see what its level was certain to see this long ago (<see cref="OwnCopy"/>).</summary>
+    public TimeSpan? MaxStaleness { get; init; }
+
     /// <summary>Whether another read follows if this one fails, so that its failure is not counted.</summary>
     internal bool IsTentative { get; init; }
 

@@ -23,6 +23,7 @@ public sealed class ReadCoordinator : IReadCoordinator, IAsyncDisposable
     private readonly ReadRoundSender _rounds;
     private readonly BackgroundRepairs _background;
     private readonly RangeReader _reader;
+    private readonly Func<ReplicaSet, ReplicaSet> _chooseSelf;
     private int _unanswered;
 
     public ReadCoordinator(
@@ -32,6 +33,8 @@ public sealed class ReadCoordinator : IReadCoordinator, IAsyncDisposable
         _counters = counters;
         _options = options;
         _logger = logger;
+        var self = new ReplicaSet([cluster.Self], [""], "");
+        _chooseSelf = _ => self;
         _rounds = new ReadRoundSender(cluster, counters, options);
         _background = new BackgroundRepairs(
             options.BackgroundRepairsMax, counters.RepairsDropped,
@@ -54,13 +57,15 @@ public sealed class ReadCoordinator : IReadCoordinator, IAsyncDisposable
     }
 
     public ValueTask<ReadOutcome> ReadAsync(ReadRequest request) =>
-        AwaitsTwoCopies(request) ? ReadTwoCopiesAsync(request) : ReadFromAsync(request, null);
+        OwnCopy.StalenessFor(_cluster, request) is { } staleness ? ReadOwnCopyAsync(request, staleness)
+        : AwaitsTwoCopies(request) ? ReadTwoCopiesAsync(request)
+        : ReadFromAsync(request, null);
 
     public async ValueTask<ReadOutcome?[]> TryReadManyAsync(ReadRequest request, IReadOnlyList<ReadCommand> commands)
     {
         var metadata = _cluster.Metadata.Current;
         if (request.WantReport || request.Table.Options.ReadRepair == ReadRepair.Async
-            || AwaitsTwoCopies(request)
+            || AwaitsTwoCopies(request) || request.MaxStaleness is not null
             || Unanswered >= _options.ReadsInFlightMax || _cluster.Maps.For(request.Keyspace.Name) is not { } map)
         {
             return [];
@@ -81,6 +86,15 @@ public sealed class ReadCoordinator : IReadCoordinator, IAsyncDisposable
     /// <summary>Reads from some of the replicas only.</summary>
     /// <param name="choose">Selects which of a range's replicas to query; null for all.</param>
     internal ValueTask<ReadOutcome> ReadFromAsync(ReadRequest request, Func<ReplicaSet, ReplicaSet>? choose) => ReadAsync(request, choose, isRepeated: false);
+
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    private async ValueTask<ReadOutcome> ReadOwnCopyAsync(ReadRequest request, TimeSpan staleness)
+    {
+        var (one, wait) = (new ReplicaRequirement(RequirementScope.Anywhere, 1), TwoCopies.ReadWait(request.Timeout));
+        var own = await ReadFromAsync(request with { Requirement = one, Timeout = wait, IsTentative = true }, _chooseSelf);
+        own.Report?.Staleness = staleness;
+        return own.Outcome.IsSuccess ? own : await ReadAsync(request with { MaxStaleness = null, Timeout = request.Timeout - wait });
+    }
 
     private bool AwaitsTwoCopies(in ReadRequest request) =>
         request.Requirement.Share == ReplicaShare.MajorityOrOne && _cluster.Maps.For(request.Keyspace.Name) is { } map

@@ -171,7 +171,7 @@ internal sealed partial class RunningNode : IAsyncDisposable
         _runs = new RunList(_node);
         _meter = new NodeMeter(_node, _engine, certificates, time);
         _telemetry = traces is null ? null : new NodeTelemetry(options.Telemetry!, traces, _node, _meter, logging.CreateLogger<NodeTelemetry>());
-        _history = new NodeHistory(new NodeReader(_node, _engine, time).Read, time);
+        _history = new NodeHistory(new NodeReader(_node, _engine).Read, time);
         var routes = AdminRoutes.Create(_node, options, _engine, _meter, certificates, _history, time);
         var file = OperatorFile.Create(options.DataDirectory, options.AdminAddress);
         var roles = new RoleSetting(_node, file, _hasher, audit, time);

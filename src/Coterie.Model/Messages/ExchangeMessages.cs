@@ -27,6 +27,12 @@ public sealed record ExchangeRequest(
     /// <summary>The position of <see cref="PeerDoubts"/> in the node count.</summary>
     private const int DoubtsShift = 18;
 
+    /// <summary>A flag in the node count: <see cref="PeerMark"/> follows the group's id. Since format level 13.</summary>
+    private const uint MarkFlag = 1 << 22;
+
+    /// <summary>At the end of an exchange, the peer's <see cref="ExchangeReply.Mark"/>.</summary>
+    public long? PeerMark { get; init; }
+
     /// <summary>What the peer's copy lacked when the exchange began. Always none below format level 13.</summary>
     public CopyDoubts PeerDoubts { get; init; }
 
@@ -44,7 +50,8 @@ public sealed record ExchangeRequest(
         destination.WriteNode(Peer);
         var isNamed = Group != Tenure.NameOf(Nodes);
         destination.WriteVariable(
-            (uint)Nodes.Length | (isNamed ? IsNamed : 0) | (IsEarly ? EarlyFlag : 0) | ((uint)PeerDoubts << DoubtsShift));
+            (uint)Nodes.Length | (isNamed ? IsNamed : 0) | (IsEarly ? EarlyFlag : 0) | ((uint)PeerDoubts << DoubtsShift)
+            | (PeerMark is null ? 0 : MarkFlag));
         foreach (var node in Nodes)
         {
             destination.WriteNode(node);
@@ -53,6 +60,11 @@ public sealed record ExchangeRequest(
         if (isNamed)
         {
             destination.WriteUInt128(Group);
+        }
+
+        if (PeerMark is { } mark)
+        {
+            destination.WriteInt64(mark);
         }
 
         if (Cuts is not null)
@@ -72,7 +84,8 @@ public sealed record ExchangeRequest(
         var isNamed = (count & IsNamed) != 0;
         var isEarly = (count & EarlyFlag) != 0;
         var doubts = (CopyDoubts)(count >> DoubtsShift) & CopyDoubts.All;
-        count &= ~(IsNamed | EarlyFlag | ((uint)CopyDoubts.All << DoubtsShift));
+        var hasMark = (count & MarkFlag) != 0;
+        count &= ~(IsNamed | EarlyFlag | MarkFlag | ((uint)CopyDoubts.All << DoubtsShift));
         if (count is 0 or > Limits.NodesMax)
         {
             throw new MalformedDataException($"{count} nodes of a group");
@@ -86,6 +99,7 @@ public sealed record ExchangeRequest(
 
         var request = new ExchangeRequest(table, nodes.ToImmutable(), peer, begun, null, default) { IsEarly = isEarly, PeerDoubts = doubts };
         request = isNamed ? request with { Group = reader.ReadUInt128() } : request;
+        request = hasMark ? request with { PeerMark = reader.ReadInt64() } : request;
         if (reader.Remaining == 0)
         {
             return request;
@@ -109,6 +123,13 @@ public sealed record ExchangeReply(bool IsSwept, bool IsIncomplete, bool IsTooSo
     private const byte IncompleteFlag = 2;
     private const byte TooSoonFlag = 4;
     private const int DoubtsShift = 3;
+    private const byte MarkFlag = 128;
+
+    /// <summary>
+    /// The table's <see cref="TableMarks.Of">mark</see>, if the replica's rows have every write that it had acknowledged when the exchange
+    /// began. Otherwise null, as always below format level 13.
+    /// </summary>
+    public long? Mark { get; init; }
 
     /// <summary>What the replica's copy lacks. Always none below format level 13.</summary>
     public CopyDoubts Doubts { get; init; }
@@ -116,8 +137,12 @@ public sealed record ExchangeReply(bool IsSwept, bool IsIncomplete, bool IsTooSo
     public void Write(IBufferWriter<byte> destination)
     {
         var flags = (IsSwept ? SweptFlag : 0) | (IsIncomplete ? IncompleteFlag : 0) | (IsTooSoon ? TooSoonFlag : 0);
-        destination.WriteByte((byte)(flags | ((int)Doubts << DoubtsShift)));
+        destination.WriteByte((byte)(flags | ((int)Doubts << DoubtsShift) | (Mark is null ? 0 : MarkFlag)));
         DeletesCodec.Write(Cuts, Horizon, destination);
+        if (Mark is { } mark)
+        {
+            destination.WriteInt64(mark);
+        }
     }
 
     /// <exception cref="MalformedDataException">The reply is invalid, or is for a group of a different size.</exception>
@@ -126,13 +151,12 @@ public sealed record ExchangeReply(bool IsSwept, bool IsIncomplete, bool IsTooSo
         var reader = new ByteReader(body);
         var flags = reader.ReadByte();
         var (cuts, horizon) = DeletesCodec.Read(ref reader, members);
+        long? mark = (flags & MarkFlag) != 0 ? reader.ReadInt64() : null;
         reader.ExpectEnd("the reply to the beginning of an exchange");
-        var doubts = (CopyDoubts)(flags >> DoubtsShift);
-        return doubts <= CopyDoubts.All
-            ? new ExchangeReply((flags & SweptFlag) != 0, (flags & IncompleteFlag) != 0, (flags & TooSoonFlag) != 0, cuts, horizon)
-            {
-                Doubts = doubts,
-            }
-            : throw new MalformedDataException($"unknown flags {flags} of a replica");
+        return new ExchangeReply((flags & SweptFlag) != 0, (flags & IncompleteFlag) != 0, (flags & TooSoonFlag) != 0, cuts, horizon)
+        {
+            Doubts = (CopyDoubts)(flags >> DoubtsShift) & CopyDoubts.All,
+            Mark = mark,
+        };
     }
 }

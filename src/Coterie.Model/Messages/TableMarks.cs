@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.IO.Hashing;
 using Coterie.Model.Wire;
 
 namespace Coterie.Model.Messages;
@@ -11,6 +12,10 @@ namespace Coterie.Model.Messages;
 /// <param name="Tables">The marks by storage id.</param>
 public sealed record TableMarks(long Start, IReadOnlyDictionary<uint, long> Tables) : IWritable
 {
+    /// <summary>One number for the start and the table's mark; 0 if the table has none.</summary>
+    public long Of(StorageId table) =>
+        Tables.TryGetValue(table.Value, out var mark) ? (long)XxHash3.HashToUInt64(BitConverter.GetBytes(mark), seed: Start) | 1 : 0;
+
     public void Write(IBufferWriter<byte> destination)
     {
         destination.WriteInt64(Start);

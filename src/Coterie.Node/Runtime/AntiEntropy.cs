@@ -5,6 +5,7 @@ using Coterie.Replica;
 using Coterie.Replica.Damage;
 using Coterie.Replica.Deletes;
 using Coterie.Replica.Merkle;
+using Coterie.Replica.Paxos;
 using Coterie.Replica.RaftGroups;
 using Coterie.Storage.Merkle;
 
@@ -26,7 +27,9 @@ internal sealed class AntiEntropy : IAsyncDisposable
     private GroupSweeps? _groupSweeps;
     private BacklogWatch? _backlog;
 
-    public AntiEntropy(NodeContext node, ClusterRuntime cluster, LiveTables tables, Horizons horizons, UnreadableLosses unreadable)
+    public AntiEntropy(
+        NodeContext node, ClusterRuntime cluster, LiveTables tables, Horizons horizons, UnreadableLosses unreadable,
+        PendingProposals proposals)
     {
         _node = node;
         _cluster = cluster;
@@ -46,7 +49,8 @@ internal sealed class AntiEntropy : IAsyncDisposable
         Sweeps = new Sweeps(_sweep, node.Time, node.CreateLogger<Sweeps>());
         _timedSweeps = new TimedSweeps(horizons, Sweeps, node.Time, cluster.Liveness, node.CreateLogger<TimedSweeps>());
         HeldSweeps = new HeldSweeps(cluster.Context, horizons.Index, node.Leaves.Survey, node.ClockSkewMax);
-        var exchanges = new ExchangeHandler(horizons, Sweeps, tables, counters, node.CreateLogger<ExchangeHandler>())
+        var marks = new TableMarksHandler(cluster.Context, node.Leaves, proposals);
+        var exchanges = new ExchangeHandler(horizons, Sweeps, tables, marks, counters, node.CreateLogger<ExchangeHandler>())
         {
             Unreadable = unreadable,
         };
@@ -57,7 +61,7 @@ internal sealed class AntiEntropy : IAsyncDisposable
             WantedBytes = () => allClients.IsIdle() ? node.Engine.IngestedBytes : 0,
         };
         messenger.Register(repairs, Verb.TreeRepair, Verb.RestoreRows);
-        messenger.Register(new TableMarksHandler(node.Leaves), Verb.TreeMarks);
+        messenger.Register(marks, Verb.TreeMarks);
 
         // The builder has its own throttle. Its pauses must not delay the replies to peers.
         var ownThrottle = new ClientsFirst(node.Time, () => node.Counters.Replica.Served);

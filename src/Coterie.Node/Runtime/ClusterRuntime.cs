@@ -5,6 +5,7 @@ using Coterie.Cluster.Membership;
 using Coterie.Cluster.Metadata;
 using Coterie.Cluster.Ring;
 using Coterie.Cluster.Ring.Moves;
+using Coterie.Cluster.Staleness;
 using Coterie.Cluster.Transport;
 using Coterie.Model.Consistency;
 using Coterie.Model.Formats;
@@ -75,6 +76,9 @@ internal sealed class ClusterRuntime : IAsyncDisposable
             // The node may have proposed its removal before it stopped, and others may still decide that.
             Gate = new DepartureGate { IsClosed = Metadata.Current.Ring.Departing.Contains(self) },
             Emptied = () => node.Store.StandIn.IsActive ? _witness!.StandIns.Add(self) : _witness!.StandIns,
+#pragma warning disable RS0030 // A wall clock that jumps ahead only makes the receipts seem older.
+            Receipts = new Receipts(node.Parts.Time),
+#pragma warning restore RS0030
             Time = node.Time,
             Ids = node.Parts.Ids,
         };

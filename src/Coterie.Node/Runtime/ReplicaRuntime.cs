@@ -53,6 +53,7 @@ internal sealed class ReplicaRuntime : IAsyncDisposable
         PendingProposals = new PendingProposals(node.Time) { Distances = cluster.Context.Distances };
         Deletes = deletes;
         deletes.Exchanges.OldestPendingProposal = PendingProposals.OldestOf;
+        deletes.Exchanges.Receipts = cluster.Context.Receipts;
         Counting = new CountingIdentity(node.State, deletes.Index);
         cluster.Messenger.Register(Counts, Verb.Count);
         cluster.Messenger.Register(Backlog, Verb.Backlog);
@@ -106,7 +107,7 @@ internal sealed class ReplicaRuntime : IAsyncDisposable
         cluster.Messenger.Register(new DiskRoomHandler(cluster.Metadata, node.Engine), Verb.DiskRoom);
         Traces = new TraceReader(new TraceLog(cluster.Self, node.Time, node.Parts.Ids, node.Parts.Traces), cluster.Metadata, cluster.Messenger, cluster.Self);
         cluster.Messenger.Register(Traces, Verb.TraceRead);
-        AntiEntropy = new AntiEntropy(node, cluster, _tables, deletes, unreadable);
+        AntiEntropy = new AntiEntropy(node, cluster, _tables, deletes, unreadable, PendingProposals);
     }
 
     /// <summary>This node's state for purging tombstones safely, and its record of lost data.</summary>

@@ -45,7 +45,7 @@ internal sealed class ExchangeSession(
         {
             // A sole replica has nothing to compare, but must still begin and end an exchange, or its horizon would never advance and no tombstone be swept.
             await BeginAtAsync(driver, peer, begun, null);
-            await EndAsync(begun, counts: true);
+            await EndAsync(begun, counts: true, null, null);
             return new ExchangeEnd(Counts: true, IsRefilling: false);
         }
 
@@ -74,7 +74,7 @@ internal sealed class ExchangeSession(
         var counts = !agreed.IsTooSoon && (!IsHandover || agreed.IsIncomplete);
         if (counts || IsHandover)
         {
-            await EndAsync(begun, counts);
+            await EndAsync(begun, counts, agreed.Mark, theirs.Mark);
         }
 
         return new ExchangeEnd(counts, agreed.IsIncomplete) { Peer = theirs };
@@ -155,15 +155,16 @@ internal sealed class ExchangeSession(
     private async Task<ExchangeReply> BeginAtAsync(NodeId node, NodeId other, CreationTime begun, ExchangeReply? known) =>
         ExchangeReply.Read(await replicas.AskAsync(node, Verb.TreeBegin, RequestOf(other, begun, known)), group.Nodes.Length);
 
-    private byte[] RequestOf(NodeId other, CreationTime begun, ExchangeReply? known) =>
+    private byte[] RequestOf(NodeId other, CreationTime begun, ExchangeReply? known, long? otherMark = null) =>
         new ExchangeRequest(table, group.Nodes, other, begun, known?.Cuts, known?.Horizon ?? default)
         {
             Group = group.Name,
             IsEarly = rules.IsEarly,
             PeerDoubts = known?.Doubts ?? CopyDoubts.None,
+            PeerMark = otherMark,
         }.ToBytes();
 
-    private async Task EndAsync(CreationTime begun, bool counts)
+    private async Task EndAsync(CreationTime begun, bool counts, long? driverMark, long? peerMark)
     {
         // Both replicas sync their data first, because ending the exchange on either one records that their deletions match, which allows purging.
         Verb[] verbs = counts ? [Verb.TreeBarrier, Verb.TreeEnd] : [Verb.TreeBarrier];
@@ -171,7 +172,8 @@ internal sealed class ExchangeSession(
         {
             foreach (var (node, other) in driver == peer ? [(driver, driver)] : new[] { (driver, peer), (peer, driver) })
             {
-                await replicas.AskAsync(node, verb, RequestOf(other, begun, null));
+                var mark = verb != Verb.TreeEnd ? null : other == driver ? driverMark : peerMark;
+                await replicas.AskAsync(node, verb, RequestOf(other, begun, null, mark));
             }
         }
     }

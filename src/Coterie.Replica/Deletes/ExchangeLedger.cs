@@ -1,4 +1,5 @@
 using Coterie.Cluster.Ring;
+using Coterie.Cluster.Staleness;
 using Coterie.Model.Deletes;
 using Coterie.Model.Messages;
 using Coterie.Model.Threading;
@@ -25,6 +26,7 @@ public sealed class ExchangeLedger
         _time = time;
         _writesWaitedFor = writesWaitedFor;
         _started = time.GetTimestamp();
+        Receipts = new Receipts(time);
     }
 
     /// <summary>True once every write that this node acknowledged before its restart has completed or timed out at its coordinator. Only exchanges begun after
@@ -33,6 +35,9 @@ public sealed class ExchangeLedger
 
     /// <summary>Whether this node's store is a <see cref="Stores.StandIn"/>. Its exchanges then raise no cut.</summary>
     public Func<bool> IsStandIn { get; set; } = static () => false;
+
+    /// <summary>Gets a receipt for each exchange that counts.</summary>
+    public Receipts Receipts { get; set; }
 
     /// <summary>The time until <see cref="WriteTimeoutElapsed"/>; negative afterwards.</summary>
     public TimeSpan UntilWritesHaveEnded => _writesWaitedFor - _time.GetElapsedTime(_started);
@@ -82,7 +87,13 @@ public sealed class ExchangeLedger
             deletes.RaiseFloor(state.Floor);
             isHeld |= peerDoubts.HasFlag(CopyDoubts.Damaged) && NeedsOthersFirst(group, state, peer);
             var counts = WriteTimeoutElapsed || group.Joining.Contains(_self);
-            entry.Begun[(peer, isDriver)] = new BegunExchange(begun, state.Deletes.Cuts, counts, isHeld, peerDoubts);
+            var noted = entry.Begun.GetValueOrDefault((peer, isDriver)) is { } first && first.At == begun ? first.Noted : Receipts.Now;
+            entry.Begun[(peer, isDriver)] = new BegunExchange(begun, state.Deletes.Cuts, counts, isHeld, peerDoubts) { Noted = noted };
+            if (state.Deletes.IsIncomplete)
+            {
+                Receipts.Forget(table, group);
+            }
+
             if (entry.Begun.TryGetValue((peer, !isDriver), out var other) && !other.Cuts.HasIncarnationsOf(state.Deletes.Cuts))
             {
                 entry.Begun.Remove((peer, !isDriver));
@@ -112,7 +123,8 @@ public sealed class ExchangeLedger
     /// either node calls this method, because a cut takes effect as soon as one node records it.</remarks>
     /// <exception cref="IOException">The new cut could not be made durable.</exception>
     public async Task<bool> EndAsync(
-        StorageId table, ReplicaGroup group, NodeId peer, CreationTime begun, bool isEarly = false, bool isDriver = false)
+        StorageId table, ReplicaGroup group, NodeId peer, CreationTime begun, bool isEarly = false, bool isDriver = false,
+        long? peerMark = null)
     {
         var (entry, deletes) = _index.Member(table, group);
         Task durable;
@@ -134,6 +146,10 @@ public sealed class ExchangeLedger
 
             var rules = isEarly ? deletes.Rules.Early : deletes.Rules;
             entry.ComparedBefore[peer] = rules.FloorOf(begun);
+            if (peerMark is { } mark && !state.Deletes.IsIncomplete)
+            {
+                Receipts.Add(table, group, peer, exchange.Noted, mark);
+            }
 
             if (!IsStandIn() && !exchange.PeerDoubts.HasFlag(CopyDoubts.StandIn))
             {

@@ -1,4 +1,5 @@
 using Coterie.Cluster.Ring;
+using Coterie.Cluster.Staleness;
 using Coterie.Model.Deletes;
 using Coterie.Model.Messages;
 using Coterie.Model.Time;
@@ -54,7 +55,11 @@ internal sealed class GroupEntry(NodeId self, StorageId table, ReplicaGroup grou
 }
 
 /// <summary>A running exchange. <c>Counts</c>: it can recover lost writes. <c>IsHeld</c>: it must not be recorded as finished.</summary>
-internal sealed record BegunExchange(CreationTime At, PairCuts Cuts, bool Counts, bool IsHeld, CopyDoubts PeerDoubts);
+internal sealed record BegunExchange(CreationTime At, PairCuts Cuts, bool Counts, bool IsHeld, CopyDoubts PeerDoubts)
+{
+    /// <summary>When this node first heard of the exchange, which is before its peer last looked at its own rows.</summary>
+    public Moment Noted { get; init; }
+}
 
 /// <summary>One table's replica groups, indexed by token for the request path. Immutable except for the entries' states.</summary>
 internal sealed class TableDeletes

@@ -11,7 +11,8 @@ namespace Coterie.Replica.Merkle;
 
 /// <summary>Begins and ends anti-entropy exchanges on this replica, and persists the state that makes sweeping tombstones safe.</summary>
 public sealed class ExchangeHandler(
-    Horizons horizons, Sweeps sweeps, LiveTables tables, MerkleCounters counters, ILogger<ExchangeHandler> logger) : IRequestHandler
+    Horizons horizons, Sweeps sweeps, LiveTables tables, TableMarksHandler marks, MerkleCounters counters, ILogger<ExchangeHandler> logger)
+    : IRequestHandler
 {
     /// <summary>The rows that cannot be read, and that exchanges leave out.</summary>
     public UnreadableLosses? Unreadable { get; init; }
@@ -60,7 +61,8 @@ public sealed class ExchangeHandler(
                     break;
                 default:
                     var counts = await horizons.Exchanges.EndAsync(
-                        exchange.Table, group, exchange.Peer, exchange.Begun, exchange.IsEarly, isDriver: from == horizons.Self);
+                        exchange.Table, group, exchange.Peer, exchange.Begun, exchange.IsEarly, isDriver: from == horizons.Self,
+                        exchange.PeerMark);
                     status = counts ? ReplyStatus.Ok : ReplyStatus.Failed;
                     break;
             }
@@ -85,6 +87,7 @@ public sealed class ExchangeHandler(
 
     private async Task<byte[]> BeginAsync(ExchangeRequest exchange, ReplicaGroup group, Epoch epoch, bool isDriver)
     {
+        var asked = horizons.Exchanges.Receipts.Now;
         var state = await horizons.Exchanges.BeginAsync(
             exchange.Table, group, exchange.Peer, exchange.Begun, exchange.Cuts, exchange.Horizon, epoch, exchange.IsEarly,
             exchange.PeerDoubts, isDriver);
@@ -96,10 +99,15 @@ public sealed class ExchangeHandler(
         var isTooSoon = horizons.Exchanges.IsTooSoon(exchange.Table, group, exchange.Peer, isDriver)
             || (isDamaged && !isTold && group.Receiving.Contains(exchange.Peer)
                 && (!isOnlyCopy || Unreadable!.HoldBack(exchange.Table, group)));
+        var doubts = state.DoubtsOf(horizons.Self) | (isTold ? CopyDoubts.Damaged : CopyDoubts.None)
+            | (horizons.Exchanges.IsStandIn() ? CopyDoubts.StandIn : CopyDoubts.None);
+
+        // A copy that has lost writes would pass on none of them, and get them back later.
+        var isWhole = !state.Deletes.IsIncomplete && !isDamaged && doubts == CopyDoubts.None && tables.FormatLevel >= RangeLoss.Since;
         return new ExchangeReply(isSwept, state.Deletes.IsIncomplete, isTooSoon, state.Deletes.Cuts, state.Deletes.Horizon)
         {
-            Doubts = state.DoubtsOf(horizons.Self) | (isTold ? CopyDoubts.Damaged : CopyDoubts.None)
-                | (horizons.Exchanges.IsStandIn() ? CopyDoubts.StandIn : CopyDoubts.None),
+            Doubts = doubts,
+            Mark = isWhole ? await marks.MarkAfterProposalsAsync(exchange.Table, group, asked.Timestamp) : null,
         }.ToBytes();
     }
 

@@ -1,11 +1,50 @@
+using Coterie.Cluster;
+using Coterie.Cluster.Ring;
 using Coterie.Cluster.Transport;
 using Coterie.Model.Wire;
+using Coterie.Replica.Paxos;
 using Coterie.Storage.Merkle;
 
 namespace Coterie.Replica.Merkle;
 
 /// <summary>Reports which tables have had no writes, so that replicas can skip comparing them again. Does not read the disk.</summary>
-public sealed class TableMarksHandler(MerkleLeaves leaves) : IRequestHandler
+/// <remarks>A conditional write can be acknowledged before any replica has it in its rows, so a pending one counts as a write.</remarks>
+public sealed class TableMarksHandler(ClusterContext cluster, MerkleLeaves leaves, PendingProposals proposals) : IRequestHandler
 {
-    public void Handle(in Request request) => request.Reply.Send(ReplyStatus.Ok, leaves.Marks().ToBytes());
+    private const int WaitsMax = 5;
+    private static readonly TimeSpan Wait = TimeSpan.FromMilliseconds(20);
+
+    /// <summary>A sender with an earlier ring gets no marks, since the writes may go to replicas that it does not know.</summary>
+    public void Handle(in Request request)
+    {
+        if (cluster.Metadata.Current.Ring.Epoch > request.Epoch)
+        {
+            request.Reply.Send(ReplyStatus.Moved, []);
+            return;
+        }
+
+        var pending = proposals.PendingSince(long.MaxValue, isOfDatacenter: false).Select(static one => one.Table.Value).ToHashSet();
+        var marks = leaves.Marks();
+        marks = marks with { Tables = marks.Tables.ExceptBy(pending, static pair => pair.Key).ToDictionary() };
+        request.Reply.Send(ReplyStatus.Ok, marks.ToBytes());
+    }
+
+    /// <summary>The table's mark, once the proposals that were pending at the timestamp have ended; null if they do not end soon.</summary>
+    public async Task<long?> MarkAfterProposalsAsync(StorageId table, ReplicaGroup group, long timestamp)
+    {
+        for (var waits = 0; IsPending(); waits++)
+        {
+            if (waits == WaitsMax)
+            {
+                return null;
+            }
+
+            await Task.Delay(Wait, cluster.Time);
+        }
+
+        return leaves.Marks(table).Of(table);
+
+        bool IsPending() => proposals.PendingSince(timestamp, isOfDatacenter: false)
+            .Any(one => one.Table == table && group.Contains(one.Token));
+    }
 }

@@ -131,11 +131,12 @@ public sealed class MerkleLeaves
     }
 
     /// <summary>For each table without recent writes, a number that rises whenever its replicas should be compared again.</summary>
-    public TableMarks Marks()
+    /// <param name="only">The one table to look at; null for all.</param>
+    public TableMarks Marks(StorageId? only = null)
     {
         using (_lock.Enter())
         {
-            var idle = _tables.Values.Where(index => index.LastBatch <= _settled);
+            var idle = _tables.Values.Where(index => index.LastBatch <= _settled && (only?.Value ?? index.Table) == index.Table);
             return new TableMarks(_start, idle.ToDictionary(static index => index.Table, static index => index.LastBatch + index.Checks));
         }
     }

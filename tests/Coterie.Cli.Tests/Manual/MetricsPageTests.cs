@@ -42,7 +42,7 @@ public sealed partial class MetricsPageTests : IDisposable
 
         // Wait for background repair before killing a node. Replicas can be equal before it has compared them, and it cannot
         // compare them once a node is dead.
-        await ReadUntilSeriesOfAsync(["coterie_repair_since_equal_seconds"], minutes: 3);
+        await ReadUntilSeriesOfAsync(["coterie_staleness_seconds"], minutes: 3);
         await cluster.Nodes[1].KillAsync();
         await using var db = new CoterieClient($"Contact Points={cluster.Nodes[0].ContactPoint};Consistency=ONE;Timeout=60");
         await db.ExecuteAsync($"INSERT INTO k.t (id) VALUES ({2})", Cancel);

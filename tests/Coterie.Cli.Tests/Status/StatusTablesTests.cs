@@ -108,7 +108,7 @@ public sealed class StatusTablesTests
         TableReport table = new("shop", "cart", []) { IsReplicated = isReplicated, IsLeaderBased = isLeaderBased };
         var last = Changed("a", report => report with { Version = version, Tables = [table] });
 
-        Assert.Equal(reason, Assert.Single(TableEquality.Of([last], static node => node.Label)).WhyNoPairs);
+        Assert.Equal(reason, Assert.Single(TableStaleness.Of([last], static node => node.Label)).WhyNoPairs);
     }
 
     private static NodeView Changed(string id, Func<StatusReport, StatusReport> change) =>

@@ -78,7 +78,7 @@ public sealed class ClusterPageTests : BunitContext
             ? OnlyNode1(FakeSnapshots.Status(1, 3, 2, 3) with { Tables = tables, Version = "0.12.0" })
             : WithNode2(FakeSnapshots.Status(2) with { Tables = tables }));
 
-        Assert.Equal(expected, page.Find("#equal [data-label=equal]").TextContent);
+        Assert.Equal(expected, page.Find("#staleness [data-label=bound]").TextContent);
     }
 
     [Fact]
@@ -88,7 +88,7 @@ public sealed class ClusterPageTests : BunitContext
 
         var page = Show(WithNode2(FakeSnapshots.Status(2) with { Tables = tables }));
 
-        Assert.Equal("leader-based: kept in sync by a log", page.Find("#equal [data-label=equal]").TextContent);
+        Assert.Equal("leader-based: kept in sync by a log", page.Find("#staleness [data-label=bound]").TextContent);
     }
 
     [Fact]
@@ -205,12 +205,15 @@ public sealed class ClusterPageTests : BunitContext
     public void The_worst_of_ten_thousand_tables_are_listed_and_the_rest_counted()
     {
         var one = FakeSnapshots.Answer(1);
-        var tables = Enumerable.Range(0, 10_000).Select(static i => new TableReport("k", $"t{i}", [new PairReport(FakeSnapshots.Id(2), i == 77 ? null : i, null)])).ToList();
+        var tables = Enumerable.Range(0, 10_000).Select(static i => new TableReport("k", $"t{i}", [])
+        {
+            Bounds = [new BoundReport(FakeSnapshots.Id(2), i == 77 ? null : i)],
+        }).ToList();
         var page = Show(FakeSnapshots.Of(one with { Status = one.Status! with { Tables = tables } }, FakeSnapshots.Answer(2), FakeSnapshots.Answer(3)));
 
-        Assert.Equal(15, page.FindAll("#equal tbody tr").Count);
-        Assert.Equal(("k.t77", "not confirmed yet"), (page.Find("#equal tbody th").TextContent, page.Find("#equal tbody td").TextContent));
-        Assert.StartsWith("The 15 worst of 10,000 tables. In total, 1 has a pair", page.Find("#equal-more").TextContent, StringComparison.Ordinal);
+        Assert.Equal(15, page.FindAll("#staleness tbody tr").Count);
+        Assert.Equal(("k.t77", "unknown"), (page.Find("#staleness tbody th").TextContent, page.Find("#staleness tbody td").TextContent));
+        Assert.StartsWith("The 15 worst of 10,000 tables. In total, 1 has an unknown", page.Find("#staleness-more").TextContent, StringComparison.Ordinal);
     }
 
     [Fact]

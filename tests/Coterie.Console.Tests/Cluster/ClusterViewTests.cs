@@ -109,22 +109,21 @@ public sealed class ClusterViewTests
     }
 
     [Fact]
-    public void Tables_are_ranked_by_their_most_lagging_pair()
+    public void Tables_are_ranked_by_their_bounds()
     {
-        var one = With(
-            FakeSnapshots.Answer(1),
-            new TableReport("k", "a", [new PairReport(FakeSnapshots.Id(2), 5, null), new PairReport(FakeSnapshots.Id(3), 90, null)]),
-            new TableReport("k", "b", [new PairReport(FakeSnapshots.Id(2), 7, null)]),
-            new TableReport("k", "none", []));
-        var two = With(FakeSnapshots.Answer(2), new TableReport("k", "b", [new PairReport(FakeSnapshots.Id(3), null, null)]));
+        var one = With(FakeSnapshots.Answer(1), Table("a", (2, 5), (3, 90)), Table("b", (2, 7)), Table("none"));
+        var two = With(FakeSnapshots.Answer(2), Table("a", (1, 6)), Table("b", (3, null)));
 
         var report = ClusterView.Of(FakeSnapshots.Of(one, two, FakeSnapshots.Answer(3)));
 
-        Assert.Equal(["b", "a", "none"], report.Tables.Select(static table => table.Table));
-        Assert.Equal((null, "node2 and node3", 2, 1), (report.Tables[0].SecondsSinceEqual, report.Tables[0].Worst, report.Tables[0].Pairs, report.Tables[0].PairsNever));
-        Assert.Equal((90.0, "node1 and node3"), (report.Tables[1].SecondsSinceEqual!.Value, report.Tables[1].Worst));
-        Assert.Equal((0, null), (report.Tables[2].Pairs, report.Tables[2].Worst));
-        Assert.Equal((3, 1), (report.TablesTotal, report.TablesNever));
+        Assert.Equal([("b", null), ("a", 90), ("none", null)], report.Tables.Select(static table => (table.Table, table.SecondsStale)));
+        Assert.Equal(
+            ["node2 unknown, node1 7s", "node1 1min 30s, node2 6s"],
+            report.Tables.SelectMany(static table => table.Regions).Select(static region => region.DescribeNodes()));
+        Assert.Equal((3, 1), (report.TablesTotal, report.TablesUnknown));
+
+        static TableReport Table(string name, params (int Peer, double? Seconds)[] bounds) =>
+            new("k", name, []) { Bounds = [.. bounds.Select(static one => new BoundReport(FakeSnapshots.Id(one.Peer), one.Seconds))] };
     }
 
     [Fact]

@@ -32,7 +32,7 @@ public sealed class MetricsChartsTests : BunitContext
         await using var node = await FakeAdmin.StartAsync(Cancel);
         node.History = new HistoryReport(10, [Sample(900, 100), Sample(890, 400), new HistorySample
         {
-            RequestsPerSecond = 20, ErrorsPerSecond = 0.5, Reads = new(0.25, 12.5), Writes = new(2, 30), HintsWaiting = 1_200, DiskBytes = 5 << 20, SecondsSinceEqual = 75, PairsNeverEqual = 2,
+            RequestsPerSecond = 20, ErrorsPerSecond = 0.5, Reads = new(0.25, 12.5), Writes = new(2, 30), HintsWaiting = 1_200, DiskBytes = 5 << 20, SecondsStale = 75, BoundsUnknown = 2,
         }]);
 
         var charts = await ShowAsync(FakeSnapshots.Answer(1) with { Target = node.Address });
@@ -40,7 +40,7 @@ public sealed class MetricsChartsTests : BunitContext
         Assert.Equal(
             [
                 "Requests 20/s", "Errors 0.5/s", "Read latency, p50 0.25 ms", "Read latency, p99 12.5 ms", "Write latency, p50 2 ms",
-                "Write latency, p99 30 ms", "Pending hints 1,200", $"Disk {ClusterText.Bytes(5 << 20)}", "Replicas last equal 1min 15s",
+                "Write latency, p99 30 ms", "Pending hints 1,200", $"Disk {ClusterText.Bytes(5 << 20)}", "Staleness 1min 15s",
             ],
             charts.FindAll(".trend").Select(static chart => $"{chart.QuerySelector("h3")!.TextContent} {chart.QuerySelector("td")!.TextContent}"));
         Assert.Equal("M0 75L10 0M900 95", charts.Find("#trend-requests .trend-plot .trend-line").GetAttribute("d"));

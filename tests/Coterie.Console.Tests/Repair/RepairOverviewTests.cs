@@ -16,7 +16,7 @@ public sealed class RepairOverviewTests
 
         Assert.Equal([("node1", true), ("node2", true), ("node3", false)], overview.Nodes.Select(static node => (node.Name, node.Answers)));
         Assert.Equal(new RepairHints("node1", "node3", 2, 300, 4), Assert.Single(overview.Hints));
-        Assert.Equal((2, 7), (overview.Tables[0].Pairs, overview.Tables[0].SecondsSinceEqual));
+        Assert.Equal((2, 7), (overview.Tables[0].Pairs, overview.Tables[0].SecondsStale));
     }
 
     [Fact]
@@ -32,7 +32,7 @@ public sealed class RepairOverviewTests
         var tables = Enumerable.Range(0, 10_000).Select(static i => new TableReport("ks", $"t{i:D5}", [])).ToList();
         var overview = RepairOverviews.Of(Places, [Status(1, 5, null) with { Tables = tables }]);
         Assert.Equal((10_000, RepairOverviews.TablesMax), (overview.TablesTotal, overview.Tables.Count));
-        Assert.Null(overview.Tables[0].SecondsSinceEqual);
+        Assert.Null(overview.Tables[0].SecondsStale);
     }
 
     [Fact]
@@ -49,6 +49,6 @@ public sealed class RepairOverviewTests
         1,
         [.. Enumerable.Range(1, 3).Select(i => new PeerReport($"id{i}", "dc1", "rack1", "", $"127.0.0.{i}:9042", $"127.0.0.{i}:9180", i != 3, i == 3 ? hints : null))])
     {
-        Tables = [new TableReport("shop", "cart", [new PairReport("id3", seconds, null)])],
+        Tables = [new TableReport("shop", "cart", [new PairReport("id3", seconds, null)]) { Bounds = [new("id3", seconds)] }],
     };
 }

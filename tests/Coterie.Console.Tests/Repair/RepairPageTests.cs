@@ -23,8 +23,8 @@ public sealed class RepairPageTests : BunitContext
     }
 
     [Theory]
-    [InlineData(1, "This cluster has 1 table, not counting system tables.", "When were the replicas last equal?")]
-    [InlineData(1_200, "This cluster has 1,200 tables, not counting system tables.", "When were the replicas last equal? (first 1 listed)")]
+    [InlineData(1, "This cluster has 1 table, not counting system tables.", "How stale can the replicas be?")]
+    [InlineData(1_200, "This cluster has 1,200 tables, not counting system tables.", "How stale can the replicas be? (first 1 listed)")]
     public void The_card_says_which_tables_it_counts_and_what_the_button_shows(int total, string sentence, string button)
     {
         var overview = new RepairOverview([], [new RepairTable("shop", "cart", 3, 12, null)], total, []);

@@ -45,7 +45,8 @@ public sealed class CqlClient(SimulatedProcess process, IPEndPoint server)
         try
         {
             _connection ??= await OpenAsync(deadline.Token);
-            return await ExchangeAsync(_connection, QueryOpcode, request.Required > 0 || request.Id is not null ? PayloadFlag : (byte)0, QueryBody(request));
+            var hasPayload = request.Required > 0 || request.Id is not null || request.MaxStaleness is not null;
+            return await ExchangeAsync(_connection, QueryOpcode, hasPayload ? PayloadFlag : (byte)0, QueryBody(request));
         }
         catch (Exception exception) when (exception is IOException or OperationCanceledException or InvalidOperationException)
         {
@@ -139,6 +140,12 @@ public sealed class CqlClient(SimulatedProcess process, IPEndPoint server)
             Short(body, 1);
             Text(body, "coterie.id");
             Bytes(body, id.ToByteArray(bigEndian: true));
+        }
+        else if (request.MaxStaleness is { } staleness)
+        {
+            Short(body, 1);
+            Text(body, "coterie.staleness");
+            Bytes(body, Encoding.ASCII.GetBytes($"{(int)staleness.TotalMilliseconds}"));
         }
         else if (request.Required > 0)
         {

@@ -10,6 +10,9 @@ public sealed record CqlRequest(string Statement, ushort Consistency, long? Time
     /// <summary>The <c>coterie.id</c> payload, which makes retries of a counter increment idempotent. Null to send none.</summary>
     public Guid? Id { get; init; }
 
+    /// <summary>The <c>coterie.staleness</c> payload. Null to send none.</summary>
+    public TimeSpan? MaxStaleness { get; init; }
+
     /// <summary>The serial consistency level of a conditional write, or null to send none.</summary>
     public ushort? SerialConsistency { get; init; }
 

@@ -41,6 +41,7 @@ public sealed partial class DotNetClients(SimulatedCluster cluster, ClientKind k
         {
             Consistency = (Consistency)request.Consistency,
             SerialConsistency = (Consistency?)request.SerialConsistency,
+            MaxStaleness = request.MaxStaleness,
             Replicas = request.Required > 0 ? request.Required : null,
             PageSize = request.PageSize > 0 ? request.PageSize : int.MaxValue,
             Timestamp = request.Timestamp,

@@ -167,6 +167,11 @@ internal sealed class Features(SwarmPlan plan, SeededRandom random, BackupSchedu
         ThinkTime = ThinkTime,
         WriteConsistency = write,
         ReadConsistency = read,
+
+        // An age of up to two intervals of repair, for the levels that promise the latest write.
+        MaxStaleness = plan.Seed % 3 != 0 && feature is Feature.Quorum or Feature.WritesAtOne or Feature.LocalQuorum or Feature.Serial
+            ? TimeSpan.FromSeconds(40)
+            : null,
         SpeculativeRetry = random.Next(8) switch { 0 => "NEVER", 1 => "ALWAYS", 2 => "1ms", _ => null },
     };
 

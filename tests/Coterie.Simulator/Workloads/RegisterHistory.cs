@@ -43,6 +43,13 @@ public sealed class RegisterHistory
     /// <summary>Returns all writes and the eventual reads, which only have to return some written value.</summary>
     public List<RegisterOperation> EventualOperations() => OperationsOf(_reads.FindAll(static read => read.IsEventual), Everywhere);
 
+    /// <summary>Returns all writes and the reads that accept an age. Each of those counts as begun that much earlier.</summary>
+    public List<RegisterOperation> AgedOperations(int datacenter) => OperationsOf(
+        [.. from read in _reads
+            where read.Age is not null && IsIn(read.Datacenter, datacenter)
+            select read with { Invoked = read.Invoked - read.Age!.Value.Ticks }],
+        datacenter);
+
     private List<RegisterOperation> OperationsOf(List<RegisterRead> reads, int datacenter)
     {
         var stamped = _writes.Values.Where(static write => write.Timestamp is not null).Select(static write => (write.Value, Timestamp: write.Timestamp!.Value)).Union(EarlierStamps()).ToList();
@@ -174,6 +181,9 @@ public sealed record RegisterRead(string? Value, long? Timestamp, long Invoked, 
 {
     /// <summary>True if the read is allowed to return a stale value.</summary>
     public bool IsEventual { get; init; }
+
+    /// <summary>The age that the read accepts; null if it accepts none.</summary>
+    public TimeSpan? Age { get; init; }
 
     /// <summary>True if the value came from a failed conditional write's reply, which has no timestamp.</summary>
     public bool IsRefusal { get; init; }

@@ -22,6 +22,7 @@ public sealed class RegisterWorkload
     private readonly string?[] _seen;
     private readonly RunningClients _clients;
     private int _sequence;
+    private int _reads;
 
     /// <param name="nodes">The nodes' CQL addresses. An element may change during the run, when that node moves.</param>
     public RegisterWorkload(Simulation simulation, IReadOnlyList<IPEndPoint> nodes, RegisterWorkloadOptions options)
@@ -164,6 +165,11 @@ public sealed class RegisterWorkload
             return $"{read}: {violation.Why}";
         }
 
+        if (RegisterChecker.Check(history.AgedOperations(datacenter), RegisterRule.Recency) is { } aged)
+        {
+            return $"a read that accepts an age, counted from {new TimeSpan(aged.Read.Invoked)}: {aged.Why}";
+        }
+
         var stamped = _options.Timestamps switch
         {
             TimestampSource.Server => history.FirstStampThatWentBack(static _ => "one of the nodes", static write => write.Acknowledged is not null),
@@ -280,13 +286,18 @@ public sealed class RegisterWorkload
         var select = $"SELECT v, writetime(v) FROM {Table} WHERE k = {key} AND c = '{Prefix}'";
         var isEventual = _options.EventualReadShare > 0 && _random.Chance(_options.EventualReadShare);
         var consistency = isEventual ? RegisterWorkloadOptions.One : _options.ReadConsistency;
-        var answer = await connection.QueryAsync(new CqlRequest(select, consistency) { Required = _options.ReadRequired }, _options.RequestTimeout);
+        var age = ++_reads % 3 == 0 && _options.MaxStaleness is { } most
+            ? TimeSpan.FromMilliseconds((long)most.TotalMilliseconds * (1 + (_reads % 10)) / 10)
+            : (TimeSpan?)null;
+        consistency = age is not null && consistency == RegisterWorkloadOptions.Serial ? RegisterWorkloadOptions.Quorum : consistency;
+        var request = new CqlRequest(select, consistency) { Required = _options.ReadRequired, MaxStaleness = age };
+        var answer = await connection.QueryAsync(request, _options.RequestTimeout);
         Count(answer, select);
         if (answer.Outcome == CqlOutcome.Ok)
         {
             var row = answer.Rows.Count == 0 ? null : answer.Rows[0];
-            AddRead(_histories[key], row?[0], row?[1], invoked, connection.Server.ToString(), datacenter, isEventual);
-            _seen[key] = _histories[key].Reads[^1].Value;
+            AddRead(_histories[key], row?[0], row?[1], invoked, connection.Server.ToString(), datacenter, isEventual, age);
+            _seen[key] = age is null ? _histories[key].Reads[^1].Value : _seen[key];
         }
     }
 
@@ -336,11 +347,14 @@ public sealed class RegisterWorkload
         }
     }
 
-    private void AddRead(RegisterHistory history, byte[]? value, byte[]? timestamp, long invoked, string coordinator, int datacenter, bool isEventual = false) =>
+    private void AddRead(
+        RegisterHistory history, byte[]? value, byte[]? timestamp, long invoked, string coordinator, int datacenter,
+        bool isEventual = false, TimeSpan? age = null) =>
         history.AddRead(new RegisterRead(
             value is null ? null : Encoding.UTF8.GetString(value), Long(timestamp), invoked, _simulation.NowTicks, coordinator, datacenter)
         {
-            IsEventual = isEventual,
+            IsEventual = isEventual || age is not null,
+            Age = age,
         });
 
     private CqlAnswer Insist(string statement, ushort consistency, TimeSpan limit) => _clients.Insist(new CqlRequest(statement, consistency) { SerialConsistency = _options.SerialConsistency }, limit);

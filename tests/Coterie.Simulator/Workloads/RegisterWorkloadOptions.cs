@@ -46,6 +46,9 @@ public sealed record RegisterWorkloadOptions
     /// <summary>The fraction of reads that are done at ONE and may be stale.</summary>
     public double EventualReadShare { get; init; }
 
+    /// <summary>If set, every third read accepts an age, of up to this much. Its level is QUORUM in place of SERIAL.</summary>
+    public TimeSpan? MaxStaleness { get; init; }
+
     /// <summary>The fraction of writes that are compare-and-sets. In a leaderless keyspace it must be 0 or 1.</summary>
     public double ConditionalShare { get; init; }
 

@@ -35,11 +35,11 @@ public sealed record HistorySample
 
     public long DiskBytes { get; init; }
 
-    /// <summary>The longest time since any of this node's replica pairs was last found equal. Null if no pair has been found equal.</summary>
-    public double? SecondsSinceEqual { get; init; }
+    /// <summary>The node has every write that was acknowledged longer ago than this, where that is known. Null if it is nowhere.</summary>
+    public double? SecondsStale { get; init; }
 
-    /// <summary>The number of replica pairs that this node has not found equal since it started.</summary>
-    public int PairsNeverEqual { get; init; }
+    /// <summary>The number of pairs of a table and a peer for which the node's bound is unknown.</summary>
+    public int BoundsUnknown { get; init; }
 }
 
 /// <summary>Percentiles, estimated from the node's histogram.</summary>

@@ -78,8 +78,8 @@ internal sealed class NodeHistory(Func<NodeReading> read, TimeProvider time) : B
         Writes = Latency(before.Writes, now.Writes),
         HintsWaiting = now.HintsWaiting,
         DiskBytes = now.DiskBytes,
-        SecondsSinceEqual = now.SecondsSinceEqual,
-        PairsNeverEqual = now.PairsNeverEqual,
+        SecondsStale = now.SecondsStale,
+        BoundsUnknown = now.BoundsUnknown,
     };
 
     private static HistoryLatency? Latency(IReadOnlyList<long> before, IReadOnlyList<long> now)

@@ -5,13 +5,13 @@ using Coterie.Storage;
 namespace Coterie.Host.Admin.History;
 
 /// <summary>Reads the node counters from which its history is built.</summary>
-internal sealed class NodeReader(CoterieNode node, IStorageEngine engine, TimeProvider time)
+internal sealed class NodeReader(CoterieNode node, IStorageEngine engine)
 {
     /// <summary>One sample skips listing the replica pairs for every this many pairs, because listing them gets slower as the schema grows.</summary>
     private const int PairsPerReading = 200;
     private const int RepeatsMax = 5;
 
-    private (double? Seconds, int Never) _equal;
+    private (double? Seconds, int Unknown) _stale;
     private int _repeats;
 
     public NodeReading Read()
@@ -31,17 +31,17 @@ internal sealed class NodeReader(CoterieNode node, IStorageEngine engine, TimePr
             Writes = server.Latencies(RequestKind.Write).Counts(),
             HintsWaiting = node.HintsWaiting.Sum(static hints => (long)hints.Count),
             DiskBytes = engine.ApproximateBytes(),
-            SecondsSinceEqual = _equal.Seconds,
-            PairsNeverEqual = _equal.Never,
+            SecondsStale = _stale.Seconds,
+            BoundsUnknown = _stale.Unknown,
         };
     }
 
     private void ReadPairs()
     {
         _repeats = 0;
-        var pairs = node.Repair?.Pairs() ?? [];
-        var since = time.GetUtcNow() - pairs.Min(static pair => pair.EqualAt);
-        _equal = (since is { } known ? Math.Round(Math.Max(0, known.TotalSeconds), 1) : null, pairs.Count(static pair => pair.EqualAt is null));
+        var pairs = node.Staleness;
+        var oldest = pairs.Max(static pair => pair.Age);
+        _stale = (oldest is { } known ? Math.Round(known.TotalSeconds, 1) : null, pairs.Count(static pair => pair.Age is null));
         _repeats = Math.Min(pairs.Count / PairsPerReading, RepeatsMax);
     }
 }
@@ -63,7 +63,7 @@ internal sealed record NodeReading
 
     public long DiskBytes { get; init; }
 
-    public double? SecondsSinceEqual { get; init; }
+    public double? SecondsStale { get; init; }
 
-    public int PairsNeverEqual { get; init; }
+    public int BoundsUnknown { get; init; }
 }

@@ -57,28 +57,26 @@ internal static class RepairMeter
         Gauge(meter, "repair_pairs", "Pairs of replicas and a table that this node compares", () => Pairs(node).Count);
         Gauge(
             meter,
-            "repair_pairs_never_equal",
-            "Pairs not known to have been equal since this node started",
-            () => Pairs(node).Count(static pair => pair.EqualAt is null));
-        Gauge(
-            meter,
             "repair_pairs_failed",
             "Pairs whose last comparison did not finish",
             () => Pairs(node).Count(static pair => pair.Failure is not null));
+        Gauge(
+            meter,
+            "staleness_unknown",
+            "Pairs of a table and a peer for which this node has no bound",
+            () => node.Staleness.Count(static bound => bound.Age is null));
         meter.CreateObservableGauge(
-            "coterie.repair_since_equal",
-            () => SinceEqual(node),
+            "coterie.staleness",
+            () => Staleness(node),
             "s",
-            $"Since when a table was last known to be equal on this node and a peer; the first {PairsMax} pairs");
+            $"This node has every write to a table that a peer acknowledged longer ago than this; the {PairsMax} greatest");
     }
 
-    private static IEnumerable<Measurement<double>> SinceEqual(CoterieNode node) =>
+    private static IEnumerable<Measurement<double>> Staleness(CoterieNode node) =>
     [
-        .. from pair in Pairs(node).Take(PairsMax)
-           let since = node.Time.GetUtcNow() - pair.EqualAt
-           where since is not null
+        .. from pair in node.Staleness.Where(static bound => bound.Age is not null).OrderByDescending(static one => one.Age).Take(PairsMax)
            select new Measurement<double>(
-               Math.Max(0, since.GetValueOrDefault().TotalSeconds),
+               pair.Age.GetValueOrDefault().TotalSeconds,
                new KeyValuePair<string, object?>("keyspace", pair.Keyspace),
                new KeyValuePair<string, object?>("table", pair.Table),
                new KeyValuePair<string, object?>("peer", pair.Peer.ToString())),

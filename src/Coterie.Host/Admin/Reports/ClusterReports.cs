@@ -1,6 +1,7 @@
 using Coterie.Cluster.Health;
 using Coterie.Cluster.Membership;
 using Coterie.Cluster.Ring.Moves;
+using Coterie.Cluster.Staleness;
 using Coterie.Coordinator.Hints;
 using Coterie.Model.Metadata;
 using Coterie.Model.Schema;
@@ -77,8 +78,11 @@ internal static class ClusterReports
         return null;
     }
 
-    public static IReadOnlyList<TableReport> Tables(ClusterMetadata metadata, IReadOnlyList<RepairPair> pairs, DateTimeOffset now)
+    public static IReadOnlyList<TableReport> Tables(
+        ClusterMetadata metadata, IReadOnlyList<RepairPair> pairs, IReadOnlyList<PeerBound> staleness, DateTimeOffset now)
     {
+        var bounds = staleness.ToLookup(
+            static bound => (bound.Keyspace, bound.Table), static bound => new BoundReport(bound.Peer.ToString(), bound.Age?.TotalSeconds));
         var byTable = pairs.ToLookup(static pair => (pair.Keyspace, pair.Table));
         return
         [
@@ -95,6 +99,7 @@ internal static class ClusterReports
                           },
                    ])
                {
+                   Bounds = [.. bounds[(table.Keyspace, table.Name)]],
                    IsReplicated = IsReplicated(keyspace),
                    IsLeaderBased = keyspace.IsLeaderBased,
                },

@@ -209,6 +209,9 @@ public sealed record TableReport(string Keyspace, string Table, IReadOnlyList<Pa
     /// <summary>Whether rows have several copies, even if other nodes compare them. False from versions up to 0.11.0.</summary>
     public bool IsReplicated { get; init; }
 
+    /// <summary>How stale this node's copy can be, for each other replica. Null from versions up to 0.13.0.</summary>
+    public IReadOnlyList<BoundReport>? Bounds { get; init; }
+
     /// <summary>Whether Raft groups keep the table, so that it has no pairs. False from versions up to 0.11.0.</summary>
     public bool IsLeaderBased { get; init; }
 }

@@ -1,8 +1,7 @@
 namespace Coterie.Host.Admin;
 
 /// <summary>
-/// One table's repair status, combined from all nodes. Each replica pair is compared by one of its two nodes, which knows when the pair was
-/// last equal. Pure.
+/// One table's comparisons and staleness, combined from all nodes. Each pair of replicas is compared by one of its two nodes. Pure.
 /// </summary>
 /// <param name="Pairs">The replica pairs, each with the display name of the node that compares it.</param>
 public sealed record TablePairs(string Keyspace, string Table, IReadOnlyList<(string By, PairReport Pair)> Pairs)
@@ -13,20 +12,18 @@ public sealed record TablePairs(string Keyspace, string Table, IReadOnlyList<(st
     /// <summary>Says why the table has no pairs, in place of a time. Null if it has some.</summary>
     public string? WhyNoPairs { get; init; }
 
-    /// <summary>Pairs that are not known to have been equal since the node that compares them started.</summary>
-    public int NeverEqual => Pairs.Count(static one => one.Pair.SecondsSinceEqual is null);
+    /// <summary>The bound in each region. Empty if no node that has answered shares the table's rows with another.</summary>
+    public IReadOnlyList<RegionBound> Regions { get; init; } = [];
 
-    /// <summary>The pair that has gone longest without being found equal, or null if there are no pairs.</summary>
-    public (string By, PairReport Pair)? Worst => Pairs.Count == 0 ? null : Pairs.MaxBy(static one => one.Pair.SecondsSinceEqual ?? double.MaxValue);
-
-    /// <summary>The time since all replicas were last known to be equal. Null if unknown for any pair, or there are no pairs.</summary>
-    public double? SecondsSinceEqual => Worst?.Pair.SecondsSinceEqual;
+    /// <summary>The greatest of the bounds; null if one is unknown, or there is none.</summary>
+    public double? SecondsStale => Regions.Any(static one => one.Seconds is null) ? null : Regions.Max(static one => one.Seconds);
 
     /// <summary>Pairs whose last comparison failed.</summary>
     public IEnumerable<(string By, PairReport Pair)> Failed => Pairs.Where(static one => one.Pair.Failure is not null);
 
     /// <param name="reports">Each node's display name and status report.</param>
-    public static IEnumerable<TablePairs> Of(IEnumerable<(string Name, StatusReport Report)> reports)
+    /// <param name="nameOf">Gives the display name of a node that may not have answered.</param>
+    public static IEnumerable<TablePairs> Of(IEnumerable<(string Name, StatusReport Report)> reports, Func<PeerReport, string> nameOf)
     {
         var nodes = reports.ToList();
         var areNodesSilent = nodes.Exists(one => one.Report.Nodes.Count > nodes.Count);
@@ -36,10 +33,11 @@ public sealed record TablePairs(string Keyspace, string Table, IReadOnlyList<(st
         return
             from one in nodes
             from table in one.Report.Tables
-            group (one.Name, Table: table) by (table.Keyspace, table.Table) into same
+            group (one.Name, one.Report, Table: table) by (table.Keyspace, table.Table) into same
             let pairs = same.SelectMany(static one => one.Table.Pairs, static (one, pair) => (one.Name, pair)).ToList()
             select new TablePairs(same.Key.Keyspace, same.Key.Table, pairs)
             {
+                Regions = RegionBound.Of(same, nameOf),
                 WhyNoPairs = pairs.Count > 0 ? null : Explain([.. same.Select(static one => one.Table)]),
             };
 

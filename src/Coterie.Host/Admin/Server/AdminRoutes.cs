@@ -127,7 +127,7 @@ internal static class AdminRoutes
             ConnectFailures = ConnectFailureReport.Of(node.Messenger?.Peers() ?? []),
             RecoversVotes = node.RecoversVotes,
             DriversIgnoringPorts = [.. node.DriversIgnoringPorts],
-            Tables = ClusterReports.Tables(node.Metadata, node.Repair?.Pairs() ?? [], time.GetUtcNow()),
+            Tables = ClusterReports.Tables(node.Metadata, node.Repair?.Pairs() ?? [], node.Staleness, time.GetUtcNow()),
             Groups = ClusterReports.Groups(node.Groups, node.DifferingIn),
             Feeds = [.. node.FeedBacklogs.Select(static feed => new FeedReport(feed.Keyspace, feed.Table, feed.Writes, feed.Age.TotalSeconds))],
             HeldSweeps = [.. node.HeldSweeps.Select(HeldSweepReport.Of)],

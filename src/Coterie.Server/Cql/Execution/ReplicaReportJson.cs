@@ -16,6 +16,11 @@ internal static class ReplicaReportJson
             json.WriteStartObject();
             json.WriteNumber("required", report.Required);
             json.WriteNumber("parts", report.Parts);
+            if (report.Staleness is { } staleness)
+            {
+                json.WriteNumber("staleness_ms", (long)Math.Ceiling(staleness.TotalMilliseconds));
+            }
+
             json.WriteStartArray("replicas");
             foreach (var replica in report.Replicas)
             {

@@ -157,6 +157,7 @@ internal sealed class SelectExecutor(CqlServices services)
         request.WantsReport)
     {
         AnyReplica = Consistencies.IsOne(requirement),
+        MaxStaleness = Consistencies.IsSerial(request) ? null : request.Payload.MaxStaleness,
         IsSerial = command.PartitionKey is not null && Consistencies.IsSerial(request),
     };
 
