@@ -17,7 +17,7 @@ public sealed class StalenessTests
         var region = Assert.Single(Assert.Single(TableStaleness.Of(views, static node => node.Id)).Regions);
 
         Assert.Equal(("east", 320), (region.Datacenter, region.Seconds));
-        Assert.Equal("n2 5min 20s (waits for n3), n1 5min (waits for n3)", region.DescribeNodes());
+        Assert.Equal("n2 5min 20s (waits for n3), n1 5min 0s (waits for n3)", region.DescribeNodes());
     }
 
     [Theory]

@@ -136,7 +136,8 @@ public sealed class ClusterViewTests
     [Fact]
     public void The_worst_thousand_of_ten_thousand_tables_are_listed()
     {
-        var tables = Enumerable.Range(0, 10_000).Select(i => new TableReport("k", $"t{i}", [new PairReport(FakeSnapshots.Id(2), i, null)])).ToArray();
+        var tables = Enumerable.Range(0, 10_000)
+            .Select(i => new TableReport("k", $"t{i}", []) { Bounds = [new(FakeSnapshots.Id(2), i)] }).ToArray();
         var report = ClusterView.Of(FakeSnapshots.Of(With(FakeSnapshots.Answer(1), tables), FakeSnapshots.Answer(2), FakeSnapshots.Answer(3)));
         Assert.Equal((10_000, ClusterView.TablesMax, "t9999"), (report.TablesTotal, report.Tables.Count, report.Tables[0].Table));
     }

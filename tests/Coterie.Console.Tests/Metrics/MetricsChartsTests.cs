@@ -47,7 +47,7 @@ public sealed class MetricsChartsTests : BunitContext
         Assert.Equal("M900 95h0.1", charts.Find("#trend-requests .trend-dots").GetAttribute("d"));
         Assert.Equal("Requests in the last 15 minutes. The peak was 400/s, on node1, 14min 50s ago.", charts.Find("#trend-requests [role=img]").GetAttribute("aria-label"));
         Assert.Equal("node1|20/s|400/s", Row(charts));
-        Assert.Contains("2 pairs of replicas", charts.Find(".trend-note").TextContent, StringComparison.Ordinal);
+        Assert.Contains("2 bounds that are unknown", charts.Find(".trend-note").TextContent, StringComparison.Ordinal);
     }
 
     [Theory]
