@@ -19,7 +19,10 @@ public sealed class ReplicaReport
     /// <summary>All replicas, whether they were asked or not.</summary>
     public IReadOnlyList<ReplicaAnswer> Replicas { get; }
 
-    /// <summary>How stale the answer can be, if one replica gave it because of <see cref="RequestOptions.MaxStaleness"/>.</summary>
+    /// <summary>
+    /// Set if one replica answered because of <see cref="RequestOptions.MaxStaleness"/>. The answer has all that the read's level was
+    /// certain to see this long ago.
+    /// </summary>
     public TimeSpan? Staleness => StalenessMs is { } milliseconds ? TimeSpan.FromMilliseconds(milliseconds) : null;
 
     [JsonInclude]

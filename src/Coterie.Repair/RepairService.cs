@@ -1,3 +1,4 @@
+using Coterie.Cluster.Staleness;
 using Coterie.Cluster.Transport;
 using Coterie.Model.Messages;
 using Coterie.Model.Metadata;
@@ -193,7 +194,10 @@ public sealed class RepairService : BackgroundLoop
             return;
         }
 
-        _resting.Exchanged(target, before, part is { Failure: null, End.IsRefilling: false, Figures.RowsDifferent: 0 }, Now);
+        // A pair that rested without receipts would have no bound on its staleness meanwhile.
+        var isDone = part is { Failure: null, End.IsRefilling: false, Figures.RowsDifferent: 0 }
+            && (part.End.HasReceipts || _followed?.FormatLevel < Receipts.Since);
+        _resting.Exchanged(target, before, isDone, Now);
         using (_lock.Enter())
         {
             if (part.Failure is null && part.End.Counts)
@@ -218,6 +222,11 @@ public sealed class RepairService : BackgroundLoop
         if (ReferenceEquals(metadata, _followed))
         {
             return;
+        }
+
+        if (metadata.FormatLevel != _followed?.FormatLevel)
+        {
+            _resting.Keep(new HashSet<string>());
         }
 
         _followed = metadata;

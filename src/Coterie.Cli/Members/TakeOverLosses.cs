@@ -61,7 +61,7 @@ internal static class TakeOverLosses
             .Where(bound => gone.Any(node => node.Id == bound.Peer)).Select(static bound => bound.Seconds).ToList();
         return ages.Count == 0 ? null
             : ages.Contains(null) || survivors.Contains(null) ? "It is unknown from which time writes to leaderless tables may be lost."
-            : $"In leaderless tables with a surviving copy, writes that were acknowledged before {asked.AddSeconds(-ages.Max()!.Value):u} "
+            : $"In leaderless ranges with a surviving copy, writes that were acknowledged before {asked.AddSeconds(-ages.Max()!.Value):u} "
                 + "are here. Later ones may be lost.";
     }
 

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Coterie.Cluster.Ring;
+using Coterie.Model.Formats;
 using Coterie.Model.Metadata.Ring;
 
 namespace Coterie.Cluster.Staleness;
@@ -13,6 +14,9 @@ namespace Coterie.Cluster.Staleness;
 public sealed class Receipts(TimeProvider machine)
 {
     private readonly ConcurrentDictionary<Key, Receipt> _receipts = [];
+
+    /// <summary>The format level from which exchanges give receipts.</summary>
+    public static FormatLevel Since { get; } = new(13);
 
     public Moment Now => new(machine.GetTimestamp(), machine.GetUtcNow());
 
@@ -69,8 +73,10 @@ public sealed class Receipts(TimeProvider machine)
     {
         foreach (var (key, receipt) in _receipts.Where(pair => pair.Key.Peer == peer && pair.Value.Mark != 0))
         {
-            var next = marks.Of(key.Table) == receipt.Mark ? receipt with { At = asked } : receipt with { Mark = 0 };
-            _receipts.TryUpdate(key, next, receipt);
+            if (marks.Of(key.Table) == receipt.Mark)
+            {
+                _receipts.TryUpdate(key, receipt with { At = asked }, receipt);
+            }
         }
     }
 

@@ -45,8 +45,8 @@ internal sealed class ExchangeSession(
         {
             // A sole replica has nothing to compare, but must still begin and end an exchange, or its horizon would never advance and no tombstone be swept.
             await BeginAtAsync(driver, peer, begun, null);
-            await EndAsync(begun, counts: true, null, null);
-            return new ExchangeEnd(Counts: true, IsRefilling: false);
+            await EndAsync(begun, counts: true, []);
+            return new ExchangeEnd(Counts: true, IsRefilling: false) { HasReceipts = true };
         }
 
         var (agreed, theirs) = await BeginAsync(begun);
@@ -72,12 +72,13 @@ internal sealed class ExchangeSession(
 
         // A handover must still count for a replica that is recovering, since it takes the place of the pair's background exchange.
         var counts = !agreed.IsTooSoon && (!IsHandover || agreed.IsIncomplete);
+        var marks = new Dictionary<NodeId, long?> { [driver] = agreed.Mark, [peer] = theirs.Mark };
         if (counts || IsHandover)
         {
-            await EndAsync(begun, counts, agreed.Mark, theirs.Mark);
+            await EndAsync(begun, counts, marks);
         }
 
-        return new ExchangeEnd(counts, agreed.IsIncomplete) { Peer = theirs };
+        return new ExchangeEnd(counts, agreed.IsIncomplete) { Peer = theirs, HasReceipts = counts && !marks.ContainsValue(null) };
     }
 
     /// <summary>Compares the replicas without negotiating or changing anything.</summary>
@@ -164,7 +165,8 @@ internal sealed class ExchangeSession(
             PeerMark = otherMark,
         }.ToBytes();
 
-    private async Task EndAsync(CreationTime begun, bool counts, long? driverMark, long? peerMark)
+    /// <param name="marks">Each replica's mark. It becomes null if the replica withdraws it in its answer to the barrier.</param>
+    private async Task EndAsync(CreationTime begun, bool counts, Dictionary<NodeId, long?> marks)
     {
         // Both replicas sync their data first, because ending the exchange on either one records that their deletions match, which allows purging.
         Verb[] verbs = counts ? [Verb.TreeBarrier, Verb.TreeEnd] : [Verb.TreeBarrier];
@@ -172,8 +174,11 @@ internal sealed class ExchangeSession(
         {
             foreach (var (node, other) in driver == peer ? [(driver, driver)] : new[] { (driver, peer), (peer, driver) })
             {
-                var mark = verb != Verb.TreeEnd ? null : other == driver ? driverMark : peerMark;
-                await replicas.AskAsync(node, verb, RequestOf(other, begun, null, mark));
+                var mark = verb == Verb.TreeEnd ? marks.GetValueOrDefault(other) : null;
+                if (await replicas.AskAsync(node, verb, RequestOf(other, begun, null, mark)) is { Length: > 0 })
+                {
+                    marks[node] = null;
+                }
             }
         }
     }
@@ -186,6 +191,9 @@ internal sealed class ExchangeSession(
 /// <param name="IsPostponed">Whether the exchange was only begun, and no rows were compared.</param>
 internal readonly record struct ExchangeEnd(bool Counts, bool IsRefilling, bool IsPostponed = false)
 {
+    /// <summary>Whether each replica has vouched for its rows, so that the other has a bound on its staleness.</summary>
+    public bool HasReceipts { get; init; }
+
     /// <summary>The peer's state at the start; null if there is no peer, or the exchange was postponed.</summary>
     public ExchangeReply? Peer { get; init; }
 }

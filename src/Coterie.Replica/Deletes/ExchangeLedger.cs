@@ -116,6 +116,16 @@ public sealed class ExchangeLedger
         }
     }
 
+    /// <summary>Whether the exchange of that time is the one that is running with the peer.</summary>
+    public bool HasBegun(StorageId table, ReplicaGroup group, NodeId peer, CreationTime begun, bool isDriver)
+    {
+        var (entry, _) = _index.Member(table, group);
+        using (_index.Gate.Enter())
+        {
+            return entry.Begun.GetValueOrDefault((peer, isDriver))?.At == begun;
+        }
+    }
+
     /// <summary>Ends the exchange begun at the given time, once its data is durable on both nodes, and raises the pair's cut (<see cref="PairCuts"/>). Returns
     /// false if the exchange does not count: this node has since begun another with the peer, a group member has since lost writes, or <see cref="IsTooSoon"/>
     /// holds, so that the cut would wrongly claim that this node has all of the peer's data.</summary>

@@ -1,4 +1,5 @@
 using Coterie.Cluster.Ring;
+using Coterie.Cluster.Staleness;
 using Coterie.Cluster.Transport;
 using Coterie.Model.Messages;
 using Coterie.Model.Metadata.Losses;
@@ -57,6 +58,7 @@ public sealed class ExchangeHandler(
                     break;
                 case Verb.TreeBarrier:
                     await horizons.Exchanges.BarrierAsync();
+                    body = MayHaveLeftRowsOut(exchange, group, isDriver: from == horizons.Self) ? [1] : [];
                     status = ReplyStatus.Ok;
                     break;
                 default:
@@ -103,13 +105,18 @@ public sealed class ExchangeHandler(
             | (horizons.Exchanges.IsStandIn() ? CopyDoubts.StandIn : CopyDoubts.None);
 
         // A copy that has lost writes would pass on none of them, and get them back later.
-        var isWhole = !state.Deletes.IsIncomplete && !isDamaged && doubts == CopyDoubts.None && tables.FormatLevel >= RangeLoss.Since;
+        var isWhole = !state.Deletes.IsIncomplete && !isDamaged && doubts == CopyDoubts.None && tables.FormatLevel >= Receipts.Since;
         return new ExchangeReply(isSwept, state.Deletes.IsIncomplete, isTooSoon, state.Deletes.Cuts, state.Deletes.Horizon)
         {
             Doubts = doubts,
-            Mark = isWhole ? await marks.MarkAfterProposalsAsync(exchange.Table, group, asked.Timestamp) : null,
+            Mark = isWhole ? await marks.MarkAfterProposalsAsync(exchange.Table, group, asked.Timestamp, epoch) : null,
         }.ToBytes();
     }
+
+    /// <summary>Whether this node has restarted or found damage since the exchange began, which withdraws its mark.</summary>
+    private bool MayHaveLeftRowsOut(ExchangeRequest exchange, ReplicaGroup group, bool isDriver) =>
+        !horizons.Exchanges.HasBegun(exchange.Table, group, exchange.Peer, exchange.Begun, isDriver)
+        || Unreadable?.Affect(exchange.Table, group) == true;
 
     /// <summary>Finds the exchange's replica group. Null if a range move has changed the group, or this node does not accept its data yet.</summary>
     private ReplicaGroup? GroupOf(ExchangeRequest exchange) => horizons.Index.GroupOf(exchange.Table, exchange.Group);

@@ -14,10 +14,10 @@ public sealed class TableMarksHandler(ClusterContext cluster, MerkleLeaves leave
     private const int WaitsMax = 5;
     private static readonly TimeSpan Wait = TimeSpan.FromMilliseconds(20);
 
-    /// <summary>A sender with an earlier ring gets no marks, since the writes may go to replicas that it does not know.</summary>
+    /// <summary>A sender with earlier metadata gets no marks, since writes may go to tables or replicas unknown to it.</summary>
     public void Handle(in Request request)
     {
-        if (cluster.Metadata.Current.Ring.Epoch > request.Epoch)
+        if (IsBehind(request.Epoch))
         {
             request.Reply.Send(ReplyStatus.Moved, []);
             return;
@@ -30,7 +30,8 @@ public sealed class TableMarksHandler(ClusterContext cluster, MerkleLeaves leave
     }
 
     /// <summary>The table's mark, once the proposals that were pending at the timestamp have ended; null if they do not end soon.</summary>
-    public async Task<long?> MarkAfterProposalsAsync(StorageId table, ReplicaGroup group, long timestamp)
+    /// <param name="epoch">The epoch of the request.</param>
+    public async Task<long?> MarkAfterProposalsAsync(StorageId table, ReplicaGroup group, long timestamp, Epoch epoch)
     {
         for (var waits = 0; IsPending(); waits++)
         {
@@ -42,9 +43,11 @@ public sealed class TableMarksHandler(ClusterContext cluster, MerkleLeaves leave
             await Task.Delay(Wait, cluster.Time);
         }
 
-        return leaves.Marks(table).Of(table);
+        return IsBehind(epoch) ? null : leaves.Marks(table).Of(table);
 
         bool IsPending() => proposals.PendingSince(timestamp, isOfDatacenter: false)
             .Any(one => one.Table == table && group.Contains(one.Token));
     }
+
+    private bool IsBehind(Epoch epoch) => epoch < cluster.Metadata.Current.Epoch;
 }

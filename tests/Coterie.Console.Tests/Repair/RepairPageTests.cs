@@ -32,7 +32,7 @@ public sealed class RepairPageTests : BunitContext
         Assert.Equal((sentence, button), (card.Find("#tables-said").TextContent, card.Find("#tables-shown").TextContent));
 
         card.Find("#tables-shown").Click();
-        Assert.Equal("12 s", card.Find("tbody td").TextContent.Trim());
+        Assert.Equal("12s", card.Find("tbody td").TextContent.Trim());
     }
 
     [Fact]

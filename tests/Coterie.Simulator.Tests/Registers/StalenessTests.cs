@@ -78,22 +78,31 @@ public sealed class StalenessTests
         Assert.Null(Read(script, All, 3 * Interval));
     });
 
-    /// <summary>The write is on the first two nodes. The third must not take the emptied second for one that has passed it on.</summary>
+    /// <summary>Two replicas have the write. One is lost, and the other is emptied, and then compared with the third.</summary>
     [Fact]
-    public void An_emptied_peer_gives_no_receipt() => Run(static script =>
+    public void An_emptied_peer_gives_no_receipt() => Run(Options with { Nodes = 5, Datacenters = 2 }, static script =>
     {
-        var nodes = script.Cluster.Nodes;
-        script.CutOff(nodes[2]);
+        var (lost, reader, emptied) = (script.Cluster.Nodes[0], script.Cluster.Nodes[2], script.Cluster.Nodes[4]);
+        script.CutOff(reader);
         script.Must("UPDATE k.t SET v = 2 WHERE k = 0");
-        script.Wait(3 * Interval);
-        nodes[1].Crash(silent: false);
-        script.CutOff(nodes[0]);
-        script.Cluster.Simulation.Network.Heal(nodes[1].Machine.Address, nodes[2].Machine.Address);
-        script.Cluster.Simulation.Network.Heal(nodes[2].Machine.Address, nodes[1].Machine.Address);
-        nodes[1].LoseStore();
-        script.Wait(6 * Interval);
+        lost.Kill();
+        emptied.LoseStore();
+        script.Cluster.Simulation.Network.HealAll();
+        emptied.Start();
+        script.Wait(9 * Interval);
 
-        Assert.True(Read(script, Quorum, 3 * Interval) is null or [2]);
+        Assert.Null(Read(script, Quorum, 3 * Interval));
+    });
+
+    [Fact]
+    public void A_table_that_was_idle_during_a_refill_gets_its_bounds_back() => Run(static script =>
+    {
+        script.Wait(6 * Interval);
+        script.Cluster.Nodes[1].LoseStore();
+        script.Cluster.Nodes[1].Start();
+        script.Wait(20 * Interval);
+
+        Assert.All(Enumerable.Range(0, 3), node => Assert.InRange(Bound(script, node) ?? double.MaxValue, 0, 2 * Interval));
     });
 
     [Fact]
@@ -116,7 +125,9 @@ public sealed class StalenessTests
         return answer.Outcome == CqlOutcome.Ok ? [.. answer.Rows.Select(static row => (long)row[0]![^1])] : null;
     }
 
-    private static void Run(Action<Script> steps) => Script.Run(Options, script =>
+    private static void Run(Action<Script> steps) => Run(Options, steps);
+
+    private static void Run(SimulatedClusterOptions options, Action<Script> steps) => Script.Run(options, script =>
     {
         script.Must(
             "CREATE KEYSPACE k WITH replication = {'class': 'NetworkTopologyStrategy', 'dc1': 3}",

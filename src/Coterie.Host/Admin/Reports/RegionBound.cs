@@ -11,7 +11,12 @@ public sealed record RegionBound(string Datacenter, IReadOnlyList<NodeBound> Nod
     /// <summary>Each of the nodes has every write that was acknowledged longer ago than this. Null if that is unknown.</summary>
     public double? Seconds => Nodes[0].Seconds;
 
-    public static string Describe(double? seconds) => seconds is { } known ? Duration.Describe(TimeSpan.FromSeconds(known)) : "unknown";
+    /// <summary>Writes a bound in two units. It is rounded up, so that it stays true.</summary>
+    public static string Describe(double? seconds)
+    {
+        var step = seconds switch { < 3_600 => 1, < 86_400 => 60, _ => 3_600 };
+        return seconds is { } known ? Duration.Describe(TimeSpan.FromSeconds(Math.Ceiling(known / step) * step)) : "unknown";
+    }
 
     /// <summary>Lists the stalest nodes with their bounds.</summary>
     public string DescribeNodes() => string.Join(

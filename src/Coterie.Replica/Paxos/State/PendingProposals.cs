@@ -59,6 +59,11 @@ public sealed class PendingProposals : IDisposable
             }
 
             var accepted = new Accepted(partition, proposal, _time.GetTimestamp());
+            foreach (var earlier in pending.Partitions)
+            {
+                accepted = earlier.Is(partition) && earlier.HasWriteOf(accepted) ? accepted with { First = earlier.First } : accepted;
+            }
+
             pending.Partitions.RemoveAll(one => one.Is(partition) && one.IsLocal == accepted.IsLocal);
             pending.Partitions.Add(accepted);
             _isEmpty = false;
@@ -175,7 +180,7 @@ public sealed class PendingProposals : IDisposable
         }
 
         bool Counts(Accepted accepted) =>
-            accepted.Since <= moment && (!isOfDatacenter || accepted.IsLocal || HasMajority(accepted.Key, false));
+            accepted.First <= moment && (!isOfDatacenter || accepted.IsLocal || HasMajority(accepted.Key, false));
     }
 
     /// <summary>Returns the pending proposals that block a read or have reached the given age, oldest first.</summary>
@@ -279,7 +284,13 @@ public sealed class PendingProposals : IDisposable
 
     private readonly record struct Accepted(ReadOnlyMemory<byte> Key, ReadOnlyMemory<byte> Value, long Since)
     {
+        /// <summary>When the write was first accepted. A node that finishes it has it accepted again, under a new ballot.</summary>
+        public long First { get; init; } = Since;
+
         public bool IsLocal => Proposal.IsLocalOf(Value.Span);
+
+        public bool HasWriteOf(Accepted other) =>
+            Proposal.Read(Value).Mutation.Span.SequenceEqual(Proposal.Read(other.Value).Mutation.Span);
 
         public bool Is(ReadOnlyMemory<byte> partition) => Key.Span.SequenceEqual(partition.Span);
     }
