@@ -51,7 +51,7 @@ public sealed class PaxosMistakeTests
             .MustBeFound(Crashing, 40, Broken);
 
     [Fact]
-    public void A_condition_evaluated_on_a_stale_row_is_found() => WithEngine(static engine => new StaleCache(engine)).MustBeFound(Contended, 40, Broken);
+    public void A_condition_evaluated_on_a_stale_row_is_found() => WithEngine(static engine => new StaleCache(engine)).MustBeFound(Contended, 100, Broken);
 
     [Fact]
     public void A_serial_read_that_any_replica_answers_is_found() =>

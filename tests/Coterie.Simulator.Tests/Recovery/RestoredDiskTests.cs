@@ -89,7 +89,10 @@ public sealed class RestoredDiskTests
         Refuse(script, Verb.TreeBegin);
         GoBack(node, copy);
         script.Await(() => node.IsServing);
-        Assert.Equal(CqlOutcome.Ok, script.AskOnce(Increment, 2).Outcome);
+
+        // At QUORUM, the increment would find the node's own sum on another replica.
+        Assert.Equal(CqlOutcome.Ok, script.AskOnce(Increment, 2, One).Outcome);
+        script.Wait(0.5);
         Assert.Equal([mistake == Mistake.None ? 3L : 2L], script.Longs("SELECT n FROM d.c WHERE k = 0"));
     });
 
