@@ -40,6 +40,7 @@ public sealed class RepairService : BackgroundLoop
     private readonly IdlePairs _resting = new();
     private ClusterMetadata? _followed;
     private TimeSpan _nextRenewal;
+    private Task _renewal = Task.CompletedTask;
     private List<RepairTarget> _targets = [];
 
     public RepairService(RepairParts parts)
@@ -82,7 +83,7 @@ public sealed class RepairService : BackgroundLoop
         var runs = _runs.CloseAsync();
         await base.DisposeAsync();
         await runs;
-        await Tasks.EndOf(Task.WhenAll(_running.Tasks));
+        await Tasks.EndOf(Task.WhenAll([.. _running.Tasks, _renewal]));
         _comparer.Dispose();
     }
 
@@ -101,10 +102,10 @@ public sealed class RepairService : BackgroundLoop
     {
         Dictionary<NodeId, TableMarks> marks = [];
         TimeSpan? asked = null;
-        await RenewReceiptsAsync();
+        RenewReceiptsIfDue();
         while (Next() is var (target, kind))
         {
-            await RenewReceiptsAsync();
+            RenewReceiptsIfDue();
             if (!kind.IsAwaited && (asked is not { } at || Now - at > MarksAgeMax))
             {
                 var began = _parts.Cluster.Time.GetUtcNow();
@@ -128,14 +129,17 @@ public sealed class RepairService : BackgroundLoop
     }
 
     /// <summary>Keeps the bounds of idle tables as low as those of the tables that are compared in each interval.</summary>
+    private void RenewReceiptsIfDue()
+    {
+        if (Now >= _nextRenewal && _renewal.IsCompleted)
+        {
+            _nextRenewal = Now + (_parts.Options.Interval / RenewalsPerInterval);
+            _renewal = RenewReceiptsAsync();
+        }
+    }
+
     private async Task RenewReceiptsAsync()
     {
-        if (Now < _nextRenewal)
-        {
-            return;
-        }
-
-        _nextRenewal = Now + (_parts.Options.Interval / RenewalsPerInterval);
         var (receipts, asked) = (_parts.Cluster.Receipts, _parts.Cluster.Receipts.Now);
         foreach (var (peer, marks) in await AskMarksAsync(receipts.IdlePeers(_parts.Options.Interval)))
         {
