@@ -57,8 +57,8 @@ public sealed class ExchangeHandler(
                     status = ReplyStatus.Ok;
                     break;
                 case Verb.TreeBarrier:
-                    await horizons.Exchanges.BarrierAsync();
                     body = MayHaveLeftRowsOut(exchange, group, isDriver: from == horizons.Self) ? [1] : [];
+                    await horizons.Exchanges.BarrierAsync();
                     status = ReplyStatus.Ok;
                     break;
                 default:

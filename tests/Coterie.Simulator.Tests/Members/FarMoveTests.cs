@@ -17,7 +17,15 @@ public sealed class FarMoveTests
     [Fact]
     public void A_join_does_not_wait_for_each_round_trip_to_another_data_centre_in_turn()
     {
-        var cluster = new SimulatedCluster(1, new SimulatedClusterOptions { Nodes = 6, Datacenters = 2 });
+        // A join takes 16 seconds of virtual time, and 37 if comparisons with far nodes run one at a time. The sudden delay also makes
+        // nodes count as sick by chance, which can add 10 seconds, so the median decides.
+        double[] seconds = [SecondsToJoin(1), SecondsToJoin(2), SecondsToJoin(3)];
+        Assert.InRange(seconds.Order().ElementAt(1), 1, 24);
+    }
+
+    private static double SecondsToJoin(ulong seed)
+    {
+        var cluster = new SimulatedCluster(seed, new SimulatedClusterOptions { Nodes = 6, Datacenters = 2 });
         cluster.Start(Limit);
         var client = new SimulatedMachine(cluster.Simulation, "c1", 101, IPAddress.Parse("10.0.1.1"), new SimulatedClock()).Start();
         Must("CREATE KEYSPACE s WITH replication = {'class': 'NetworkTopologyStrategy', 'dc1': 2, 'dc2': 2}");
@@ -37,9 +45,7 @@ public sealed class FarMoveTests
         }
 
         cluster.AwaitServing(Limit);
-
-        // In virtual time, the join takes 16 seconds. It takes 37 if comparisons with far nodes run one at a time.
-        Assert.InRange((cluster.Simulation.Now - began).TotalSeconds, 1, 24);
+        return (cluster.Simulation.Now - began).TotalSeconds;
 
         void Must(string statement) => Assert.Equal(
             CqlOutcome.Ok,
