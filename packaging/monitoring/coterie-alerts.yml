@@ -42,7 +42,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} may lack writes to {{ $labels.keyspace }} from over an hour ago"
           description: "A replica is down, or comparisons do not end. coterie status says which."
-          runbook: docs/consistency/staleness.md#the-bound
+          runbook: docs/guide/troubleshooting.md#stale-replica
       - alert: CoterieIncomplete
         expr: coterie_replica_incomplete_groups > 0
         for: 30m

@@ -200,4 +200,4 @@ tests:
             exp_annotations:
               summary: "a may lack writes to shop from over an hour ago"
               description: "A replica is down, or comparisons do not end. coterie status says which."
-              runbook: docs/consistency/staleness.md#the-bound
+              runbook: docs/guide/troubleshooting.md#stale-replica
