@@ -23,7 +23,7 @@ public sealed class SwarmMistakeTests
 
     [Fact]
     public void An_old_disk_that_goes_unnoticed_is_found() => new SwarmRun { Cluster = new() { NoticesOldDisks = false } }
-        .MustBeFound([Feature.Counters, FaultKind.OldDisk, Layout.OneDatacenter, Layout.ThreeCopies], 1500, "which is too");
+        .MustBeFound([Feature.SweptRows, FaultKind.OldDisk, Layout.OneDatacenter, Layout.ThreeCopies], 1500, "brings back");
 
     [Fact]
     public void A_rollback_that_is_not_recorded_is_found() =>
