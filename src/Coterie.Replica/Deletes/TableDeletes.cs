@@ -57,7 +57,7 @@ internal sealed class GroupEntry(NodeId self, StorageId table, ReplicaGroup grou
 /// <summary>A running exchange. <c>Counts</c>: it can recover lost writes. <c>IsHeld</c>: it must not be recorded as finished.</summary>
 internal sealed record BegunExchange(CreationTime At, PairCuts Cuts, bool Counts, bool IsHeld, CopyDoubts PeerDoubts)
 {
-    /// <summary>When this node first heard of the exchange, which is before its peer last looked at its own rows.</summary>
+    /// <summary>When this node received the exchange's first message. The peer's last read of its own rows is later.</summary>
     public Moment Noted { get; init; }
 }
 

@@ -1,7 +1,7 @@
 namespace Coterie.Cli.Migrate.Rows;
 
 /// <summary>
-/// What becomes of data that may expire, but whose TTL the source does not show: a row with only a key, or a collection before
+/// How a migration treats data whose TTL cannot be selected from the source: a row with only key columns, or a collection before
 /// Cassandra 5.0.
 /// </summary>
 internal enum HiddenTimeToLive

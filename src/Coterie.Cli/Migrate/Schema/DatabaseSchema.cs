@@ -29,7 +29,7 @@ internal sealed record TableDefinition(
     /// <summary>Why the table cannot be copied to any target, or null if it can.</summary>
     public string? Obstacle { get; init; }
 
-    /// <summary>What protects the table in the source and would be missing, so that the user must create it; null if nothing does.</summary>
+    /// <summary>A protection of the source table that is not migrated, so the user must create the table; null if none.</summary>
     public string? Protection { get; init; }
 
     /// <summary>Coterie only: the table's rows cannot be changed, and its writes take no timestamps.</summary>

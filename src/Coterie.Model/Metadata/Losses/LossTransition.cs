@@ -19,7 +19,8 @@ internal static class LossTransition
 
     /// <summary>
     /// Follows any other change. An acceptance ends when one of its nodes loses its copies again. Removing a node for good accepts the
-    /// loss, since the operator has confirmed it; replacing one does not, since nobody was asked. Nodes that are gone never had new tables.
+    /// loss, since the operator has confirmed it; replacing a node does not, since that asks for no confirmation.
+    /// A table created after a node was removed cannot have lost data with that node.
     /// </summary>
     public static ClusterMetadata Follow(ClusterMetadata before, ClusterMetadata metadata, MetadataChange change)
     {
