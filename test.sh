@@ -60,7 +60,7 @@ suites() {
         printf '%s\n' Bench.{allocation,client,messages,connections,rest,stop,failover,test-cluster,idle,conditional,dynamodb}
         printf '%s\n' Bench.{sweep,expiry,count,memory,scale,anti-entropy,index,size,values,carts,feed,overload,disk,day,regions,appends}
         printf '%s\n' Backups.{drill,faults} Bench.{upload,release,light,scattered,start,machines,streams}
-        printf '%s\n' Bench.{upkeep,new-replica,beyond-memory}
+        printf '%s\n' Bench.{staleness,upkeep,new-replica,beyond-memory}
         printf '%s\n' Chart.{kubernetes,regions,machines}
     fi
 }

@@ -40,6 +40,9 @@ switch (args.FirstOrDefault())
     case "handoff":
         await HandoffCase.RunAsync(number ?? 100_000);
         break;
+    case "staleness":
+        await StalenessCase.RunAsync();
+        break;
     case "regions":
         await RegionsCase.RunAsync(number ?? 100_000);
         break;
@@ -168,7 +171,7 @@ switch (args.FirstOrDefault())
             "cases: marks [PAIRS], survey, drift [ROWS], drift-one-partition [ROWS], refill [ROWS], join [ROWS], grow [ROWS], "
             + "restore [ROWS], ingest [ROWS], scale [ROWS], "
             + "steady [SECONDS], handoff [WRITES], idle [SECONDS], conditional [SECONDS [KIND ...]], sweep [ROWS], "
-            + "anti-entropy [ROWS], expiry [ROWS [text] [away]], upload [ROWS], regions [ROWS], appends, streams [EVENTS], "
+            + "anti-entropy [ROWS], expiry [ROWS [text] [away]], upload [ROWS], regions [ROWS], appends, streams [EVENTS], staleness, "
             + "compression [ROWS [random]], background [ROWS], machines [NODES], release [ROUNDS [KIND ...]], "
             + "light [SECONDS [KIND ...]], scattered [ROWS [KIND ...]], start [STARTS], upkeep [SECONDS [KIND ...]], "
             + "beyond-memory [ROWS], new-replica [ROWS], "

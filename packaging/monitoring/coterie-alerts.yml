@@ -43,6 +43,14 @@ groups:
           summary: "{{ $labels.instance }} may lack writes to {{ $labels.keyspace }} from over an hour ago"
           description: "A replica is down, or comparisons do not end. coterie status says which."
           runbook: docs/guide/troubleshooting.md#stale-replica
+      - alert: CoterieStalenessUnknown
+        expr: coterie_staleness_unknown > 0
+        for: 1h
+        labels: { severity: ticket }
+        annotations:
+          summary: "{{ $labels.instance }} has not known for an hour how stale it can be"
+          description: "A replica has been down since this node started, or comparisons do not end. coterie status says which."
+          runbook: docs/guide/troubleshooting.md#stale-replica
       - alert: CoterieIncomplete
         expr: coterie_replica_incomplete_groups > 0
         for: 30m

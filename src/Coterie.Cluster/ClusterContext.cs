@@ -28,7 +28,7 @@ public sealed record ClusterContext
     /// <summary>Whether this node is leaving the cluster, or has left it.</summary>
     public bool IsLeaving => Metadata.Current is var current && (current.Ring.Leaving.Contains(Self) || !current.Nodes.ContainsKey(Self));
 
-    public Receipts Receipts { get => field ??= new Receipts(Time); init; }
+    public required Receipts Receipts { get; init; }
 
     public DepartureGate Gate { get; init; } = new();
 

@@ -29,6 +29,9 @@ public sealed class CoordinatorCounters
     /// <summary>Extra replica reads sent because another replica was slow.</summary>
     public Counter SpeculativeReads { get; } = new();
 
+    /// <summary>Reads that accepted an age, and that this node's own copy answered.</summary>
+    public Counter ReadsWithinBound { get; } = new();
+
     /// <summary>Follow-up reads needed because too few live rows remained after the replies were merged.</summary>
     public Counter ShortReads { get; } = new();
 

@@ -178,6 +178,10 @@ public sealed class CoterieNode : IAsyncDisposable
     /// <summary>How stale this node's copy of each leaderless table can be, for each other replica.</summary>
     public IReadOnlyList<PeerBound> Staleness => _cluster?.Context is { } known ? known.Receipts.Bounds(known.Self, known.Maps) : [];
 
+    /// <inheritdoc cref="Receipts.GroupBounds"/>
+    public IReadOnlyList<GroupBound> StalenessOfGroups =>
+        _cluster?.Context is { } known ? known.Receipts.GroupBounds(known.Self, known.Maps) : [];
+
     /// <summary>The status of each Raft group that this node is a member of.</summary>
     public IReadOnlyList<GroupStatus> Groups => _replica?.Groups.Status() ?? [];
 

@@ -22,14 +22,11 @@ internal sealed class PairComparer(RepairParts parts, CancellationToken stopping
         parts.Cluster.Maps.For(target.Table.Keyspace)?.Groups.Any(group => group.Name == target.Group.Name) ?? false;
 
     public void ForgetAllBut(List<RepairTarget> targets) =>
-        parts.Counters.Keep(
-            targets.Select(static target => target.Key).ToHashSet(StringComparer.Ordinal), parts.Cluster.Time.GetUtcNow());
+        parts.Counters.Keep(targets.Select(static target => target.Key).ToHashSet(StringComparer.Ordinal));
 
     /// <param name="run">Null for a background comparison.</param>
     public async Task CompareAsync(RepairTarget target, RepairPart part, RepairRun? run, Func<double>? rowsPerSecond, bool awaitsHints)
     {
-        var dryRun = run is { DryRun: true };
-        var began = parts.Cluster.Time.GetUtcNow();
         var figures = part.Figures;
         var before = new ExchangeFigures();
         before.Add(figures);
@@ -57,7 +54,7 @@ internal sealed class PairComparer(RepairParts parts, CancellationToken stopping
                 parts.Cluster.Time, figures, rowsPerSecond,
                 () => ReferenceEquals(ring, parts.Cluster.Metadata.Current.Ring) || IsCurrent(target), stopping);
             var salt = (ulong)parts.Random.NextInt64();
-            if (dryRun)
+            if (run is { DryRun: true })
             {
                 await session.RunDryAsync(begun, figures, salt, pace);
             }
@@ -70,11 +67,6 @@ internal sealed class PairComparer(RepairParts parts, CancellationToken stopping
             if (part.End.IsPostponed)
             {
                 return;
-            }
-
-            if (!dryRun || figures.RowsDifferent == before.RowsDifferent)
-            {
-                parts.Counters.BecameEqual(target.Key, new LastEqual(target.Table.Keyspace, target.Table.Name, target.Peer, began));
             }
         }
         catch (ExchangeFailedException exception)

@@ -63,18 +63,8 @@ public sealed class RepairService : BackgroundLoop
     [
         .. from target in _comparer.Targets()
            where !target.IsAlone
-           let state = _parts.Counters.StateOf(target.Key)
-           group (state.EqualAt, state.Failure, CreatedAt: _parts.Counters.CreatedAt(target.Key))
-           by (target.Table.Keyspace, Name: target.Table.OwnerName, target.Peer) into pair
-           select new RepairPair(
-               pair.Key.Keyspace,
-               pair.Key.Name,
-               pair.Key.Peer,
-               pair.Any(static state => state.EqualAt is null) ? null : pair.Min(static state => state.EqualAt),
-               pair.FirstOrDefault(static state => state.Failure is not null).Failure)
-           {
-               CreatedAt = pair.Where(static state => state.EqualAt is null).Min(static state => state.CreatedAt),
-           },
+           group _parts.Counters.FailureOf(target.Key) by (target.Table.Keyspace, Name: target.Table.OwnerName, target.Peer) into pair
+           select new RepairPair(pair.Key.Keyspace, pair.Key.Name, pair.Key.Peer, pair.OfType<string>().FirstOrDefault()),
     ];
 
     public override async ValueTask DisposeAsync()
@@ -108,10 +98,9 @@ public sealed class RepairService : BackgroundLoop
             RenewReceiptsIfDue();
             if (!kind.IsAwaited && (asked is not { } at || Now - at > MarksAgeMax))
             {
-                var began = _parts.Cluster.Time.GetUtcNow();
                 marks = await AskMarksAsync(_targets.Select(static one => one.Peer).Append(_parts.Cluster.Self).Distinct().Order());
                 asked = Now;
-                SkipIdlePairs(marks, began);
+                SkipIdlePairs(marks);
                 continue;
             }
 
@@ -236,7 +225,7 @@ public sealed class RepairService : BackgroundLoop
         _followed = metadata;
         _targets = _comparer.Targets();
         _comparer.ForgetAllBut(_targets);
-        _parts.Cluster.Receipts.Prune(_parts.Cluster.Maps);
+        _parts.Cluster.Receipts.Follow(_parts.Cluster.Maps);
         _resting.Keep(_targets.Select(static target => target.Key).ToHashSet(StringComparer.Ordinal));
         using (_lock.Enter())
         {
@@ -273,13 +262,12 @@ public sealed class RepairService : BackgroundLoop
         return marks;
     }
 
-    /// <summary>Records every idle replica pair as equal, even if not yet due, so that all fall due together and one request checks them all.</summary>
-    private void SkipIdlePairs(Dictionary<NodeId, TableMarks> marks, DateTimeOffset began)
+    /// <summary>Skips every idle pair, even if it is not due, so that all fall due together and one request checks them all.</summary>
+    private void SkipIdlePairs(Dictionary<NodeId, TableMarks> marks)
     {
         var now = Now;
         foreach (var target in _targets.Where(target => _resting.IsAtRest(target, MarksOf(target, marks), now)))
         {
-            _parts.Counters.BecameEqual(target.Key, new LastEqual(target.Table.Keyspace, target.Table.Name, target.Peer, began));
             using (_lock.Enter())
             {
                 _schedule.Ended(target, succeeded: true, now);
@@ -313,10 +301,5 @@ public sealed class RepairService : BackgroundLoop
 
 /// <summary>A table's repair state with one other replica, over all ranges that the two share.</summary>
 /// <param name="Peer">The other replica.</param>
-/// <param name="EqualAt">The time up to which all ranges are known to match; null if one is unverified since startup.</param>
 /// <param name="Failure">Why the last comparison of some range failed; null if none failed.</param>
-public sealed record RepairPair(string Keyspace, string Table, NodeId Peer, DateTimeOffset? EqualAt, string? Failure)
-{
-    /// <summary>Since when this node has had the oldest unverified range to compare; null if all are verified.</summary>
-    public DateTimeOffset? CreatedAt { get; init; }
-}
+public sealed record RepairPair(string Keyspace, string Table, NodeId Peer, string? Failure);

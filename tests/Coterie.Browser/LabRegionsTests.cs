@@ -1,3 +1,4 @@
+using System.Globalization;
 using static Microsoft.Playwright.Assertions;
 
 namespace Coterie.Browser;
@@ -19,6 +20,13 @@ public sealed class LabRegionsTests : IAsyncLifetime
 
         await Expect(page.Page.Locator(".regions-result")).ToContainTextAsync("every node had every acknowledged write");
         await Expect(page.Page.Locator(".regions-table tr.bad td:nth-child(3)")).ToHaveTextAsync(["QUORUM", "QUORUM"]);
+        foreach (var column in new[] { 2, 3 })
+        {
+            var cells = await page.Page.Locator($".regions-bounds td:nth-child({column})").AllTextContentsAsync();
+            var bounds = cells.Select(static cell => int.Parse(cell.Split(' ')[0], CultureInfo.InvariantCulture)).ToList();
+            Assert.True(bounds is [var before, _, _, var cut, var after] && cut >= before + 14 && after < cut, string.Join(", ", cells));
+        }
+
         await PageChecks.AreRightAsync(page, "lab-regions");
         await page.Page.SetViewportSizeAsync(ConsoleInBrowser.PhoneWidth, 800);
         await PageChecks.AreRightAsync(page, "lab-regions-phone");

@@ -67,6 +67,7 @@ internal sealed class TestCluster : IMetadataView, ILiveness, IMessenger
             Maps = Maps,
             Liveness = this,
             Time = Time,
+            Receipts = new(Time),
             Ids = new TestIds(),
         };
         Hints = new HintStore(this, this, Time, TestReplicas.Node(0), hints ?? HintOptions.Default, HintCounters);

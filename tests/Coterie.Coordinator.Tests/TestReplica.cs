@@ -39,7 +39,8 @@ internal sealed class TestReplica : IReplyChannel, IStorageWriter
         var counters = new ReplicaCounters();
         Engine = new MemoryEngine(new MemoryDisk(), TimeProviderOfTests, () => TimeSpan.Zero, RowMerge.Merge);
         var horizons = new Horizons(
-            self, Engine, this, new Late(metadata), new ReplicaMaps(new Late(metadata), "a"), TimeProviderOfTests, new HorizonsOptions());
+            self, Engine, this, new Late(metadata), new ReplicaMaps(new Late(metadata), "a"), new(TimeProviderOfTests),
+            TimeProviderOfTests, new HorizonsOptions());
         var stamps = new ClockStamps(new LocalState(Engine, this));
         stamps.Learn(default);
         var outliers = new PartitionOutliers(new OutlierOptions(), tables, TimeProviderOfTests, NullLogger<PartitionOutliers>.Instance);

@@ -64,15 +64,14 @@ public sealed class RepairJobsTests
     [Fact]
     public void Every_table_is_reported_with_its_pairs_and_no_other()
     {
-        var now = new DateTimeOffset(2026, 11, 24, 12, 0, 0, TimeSpan.Zero);
         var peer = new NodeId(new Guid(1, 0, 0, new byte[8]));
         var metadata = With(Shop with { Tables = Shop.Tables.Add("cart", Table("cart")).Add("empty", Table("empty")) });
 
         var reports = ClusterReports.Tables(
-            metadata, [new RepairPair("shop", "cart", peer, now - TimeSpan.FromSeconds(3), null), new RepairPair("shop", "gone", peer, null, "x")], [], now);
+            metadata, [new RepairPair("shop", "cart", peer, "late"), new RepairPair("shop", "gone", peer, "x")], []);
 
         Assert.Equal(2, reports.Count);
-        Assert.Equal(new PairReport(peer.ToString(), 3, null), Assert.Single(reports[0].Pairs));
+        Assert.Equal(new PairReport(peer.ToString(), "late"), Assert.Single(reports[0].Pairs));
         Assert.Equal(("empty", 0), (reports[1].Table, reports[1].Pairs.Count));
     }
 

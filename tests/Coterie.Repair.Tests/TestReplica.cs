@@ -41,7 +41,8 @@ internal sealed class TestReplica : IAsyncDisposable
         _trees = new MerkleHandler(
             Engine, Leaves, Hasher, _tables, time, new ClientsFirst(time, static () => 0), Counters, NullLogger<MerkleHandler>.Instance);
         _horizons = new Horizons(
-            default, Engine, _writer, metadata, new ReplicaMaps(metadata, "dc1"), time, new HorizonsOptions { WritesWaitedFor = TimeSpan.FromSeconds(5) });
+            default, Engine, _writer, metadata, new ReplicaMaps(metadata, "dc1"), new(time), time,
+            new HorizonsOptions { WritesWaitedFor = TimeSpan.FromSeconds(5) });
         _repairs = new CopiedRowsHandler(_writer, _tables, _horizons.Index, Counters, NullLogger<CopiedRowsHandler>.Instance);
     }
 

@@ -60,7 +60,9 @@ internal sealed class ReplicaFixture : IMetadataView, IReplyChannel, IStorageWri
         Current = WithTable(Table);
         Engine = new MemoryEngine(Disk, Time, () => TimeSpan.Zero, RowMerge.Merge);
         var tables = new LiveTables(this);
-        Horizons = new Horizons(Self, Engine, this, this, new ReplicaMaps(this, "dc1"), Time, new HorizonsOptions { WritesWaitedFor = TimeSpan.FromSeconds(5) });
+        Horizons = new Horizons(
+            Self, Engine, this, this, new ReplicaMaps(this, "dc1"), new(Time), Time,
+            new HorizonsOptions { WritesWaitedFor = TimeSpan.FromSeconds(5) });
         Stamps = new ClockStamps(new LocalState(Engine, this));
         Stamps.Learn(default);
         var outliers = new PartitionOutliers(new OutlierOptions(), tables, Time, NullLogger<PartitionOutliers>.Instance);

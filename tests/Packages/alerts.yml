@@ -201,3 +201,16 @@ tests:
               summary: "a may lack writes to shop from over an hour ago"
               description: "A replica is down, or comparisons do not end. coterie status says which."
               runbook: docs/guide/troubleshooting.md#stale-replica
+  - interval: 1m
+    input_series:
+      - { series: 'coterie_staleness_unknown{instance="a"}', values: 2x70 }
+      - { series: 'coterie_staleness_unknown{instance="b"}', values: 2x5 0x30 2x35 }
+    alert_rule_test:
+      - alertname: CoterieStalenessUnknown
+        eval_time: 65m
+        exp_alerts:
+          - exp_labels: { severity: ticket, instance: a }
+            exp_annotations:
+              summary: "a has not known for an hour how stale it can be"
+              description: "A replica has been down since this node started, or comparisons do not end. coterie status says which."
+              runbook: docs/guide/troubleshooting.md#stale-replica

@@ -49,7 +49,7 @@ internal static class RegionsLabCommand
         {
             await using var nodes = await OwnLabCluster.StartAsync(faults, output.Progress, signals.Token, Nodes, Regions);
             var cluster = await LabRegionCluster.OfAsync(nodes.Nodes, admin, signals.Token);
-            var experiment = new RegionExperiment(cluster, settings, TimeProvider.System, state => SayPhase(state, output));
+            var experiment = new RegionExperiment(cluster, settings, TimeProvider.System, state => output.Progress(NewsOf(state)));
             var report = await experiment.RunAsync(signals.Token);
             Show(report, json);
             return report.Result!.Missing == 0 ? ExitCodes.Success : ExitCodes.Failure;
@@ -64,18 +64,14 @@ internal static class RegionsLabCommand
         }
     }
 
-    private static void SayPhase(RegionReport state, LabOutput output)
+    private static string NewsOf(RegionReport state) => state switch
     {
-        if (state.Result is null)
-        {
-            output.Progress(state.Lines switch
-            {
-                [] => FormattableString.Invariant($"writing in two regions, a round trip of {state.RoundTripMilliseconds} ms apart"),
-                [.., { IsCut: false }] => "the link is cut",
-                _ => "the link is back",
-            });
-        }
-    }
+        { Result: not null } => "done",
+        { Bounds: [] } => FormattableString.Invariant($"writing in two regions, a round trip of {state.RoundTripMilliseconds} ms apart"),
+        { Lines: [.., { IsCut: true }], Bounds: [.., { When: not RegionBounds.AfterCut }] } => "the link is back",
+        _ => $"{state.Bounds[^1].When}: "
+            + string.Join(", ", state.Bounds[^1].Regions.Select(static one => $"the bound of {one.Region} is {one.Describe()}")),
+    };
 
     private static void Show(RegionReport report, bool json)
     {
@@ -86,11 +82,17 @@ internal static class RegionsLabCommand
         }
 
         const int TextColumns = 3;
+        var console = ResultTable.CreateConsole(!Console.IsOutputRedirected);
         ResultTable.Write(
-            ResultTable.CreateConsole(!Console.IsOutputRedirected),
+            console,
             [.. RegionLine.Headings.Select(static (name, index) => (name, index >= TextColumns))],
             [.. report.Lines.Select(static line => line.Cells())]);
         Console.WriteLine(string.Join(Environment.NewLine, report.Result!.Sentences()));
+        ResultTable.Write(
+            console,
+            [.. report.Bounds[0].Headings().Select(static (name, index) => (name, index > 0))],
+            [.. report.Bounds.Select(static bounds => bounds.Cells())]);
+        Console.WriteLine(RegionBounds.Explanation);
     }
 }
 

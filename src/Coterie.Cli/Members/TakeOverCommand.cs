@@ -1,7 +1,7 @@
 using System.CommandLine;
 using System.Net;
-using Coterie.Cli.Status;
 using Coterie.Host.Admin;
+using Coterie.Host.Admin.Findings;
 using Coterie.Host.Start;
 using Coterie.Model.Metadata.Ring;
 
@@ -82,9 +82,12 @@ internal static class TakeOverCommand
             }
 
             Console.WriteLine(string.Join(Environment.NewLine, TakeOverLosses.Of(asked, status.Nodes, gone, datacenter)));
-            var remaining = status with { Nodes = [.. status.Nodes.Except(gone).Where(static node => !node.Removed)] };
-            var survivors = await NodeView.AllAsync(client, contact, remaining, cancellationToken);
-            if (TakeOverLosses.Since([.. survivors.Select(static view => view.Report)], gone, began) is { } since)
+            var survivors = await Task.WhenAll(
+                from node in status.Nodes.Except(gone)
+                where !node.Removed
+                let target = node.Id == status.Node ? contact : new AdminTarget(contact, node)
+                select client.TryGetAsync(target, StalenessReport.Path, SurveyJson.Default.StalenessReport, cancellationToken));
+            if (TakeOverLosses.Since(asked, survivors, gone, began) is { } since)
             {
                 Console.WriteLine(since);
             }

@@ -53,16 +53,24 @@ internal static class TakeOverLosses
     }
 
     /// <summary>Says from which time the lost nodes' writes to leaderless tables may be missing; null if no survivor shares any.</summary>
-    /// <param name="survivors">The status of each remaining node, or null.</param>
+    /// <param name="survivors">The bounds of each remaining node; null if it has not answered.</param>
     /// <param name="asked">A time before they were asked.</param>
-    public static string? Since(IReadOnlyList<StatusReport?> survivors, IReadOnlyList<PeerReport> gone, DateTimeOffset asked)
+    public static string? Since(
+        RecoveryReport report, IReadOnlyList<StalenessReport?> survivors, IReadOnlyList<PeerReport> gone, DateTimeOffset asked)
     {
-        var ages = survivors.SelectMany(static status => status?.Tables ?? []).SelectMany(static table => table.Bounds ?? [])
-            .Where(bound => gone.Any(node => node.Id == bound.Peer)).Select(static bound => bound.Seconds).ToList();
-        return ages.Count == 0 ? null
-            : ages.Contains(null) || survivors.Contains(null) ? "It is unknown from which time writes to leaderless tables may be lost."
-            : $"In leaderless ranges with a surviving copy, writes that were acknowledged before {asked.AddSeconds(-ages.Max()!.Value):u} "
-                + "are here. Later ones may be lost.";
+        // One survivor of a group is enough, because repair copies its rows to the others.
+        var bounds = survivors.SelectMany(static one => one?.Groups ?? []).ToList();
+        var ages = bounds.Where(bound => gone.Any(node => node.Id == bound.Peer))
+            .GroupBy(static bound => (bound.Group, bound.Peer), static (_, same) => same.Min(static bound => bound.Seconds))
+            .ToList();
+
+        // The receipts from a node with an emptied disk may be of its new disk, and then say nothing of the earlier one.
+        return ages.Contains(null) || survivors.Contains(null) || (report.Unfenced.Count > 0 && bounds.Count > 0)
+            ? "It is unknown from which time writes to leaderless tables may be lost."
+            : ages.Max() is { } age
+                ? $"In leaderless ranges with a surviving copy, writes that were acknowledged before {asked.AddSeconds(-age):u} "
+                    + "are here. Later ones may be lost."
+                : null;
     }
 
     private static IEnumerable<string> OfTables(RecoveryReport report) =>

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Coterie.Cluster.Ring;
 using Coterie.Model.Formats;
 using Coterie.Model.Metadata.Ring;
+using Coterie.Model.Schema;
 
 namespace Coterie.Cluster.Staleness;
 
@@ -14,6 +15,9 @@ namespace Coterie.Cluster.Staleness;
 public sealed class Receipts(TimeProvider machine)
 {
     private readonly ConcurrentDictionary<Key, Receipt> _receipts = [];
+
+    /// <summary>Since when each table and group could have had receipts.</summary>
+    private volatile Dictionary<(StorageId Table, UInt128 Group), Moment> _expected = [];
 
     /// <summary>The format level from which exchanges give receipts.</summary>
     public static FormatLevel Since { get; } = new(13);
@@ -40,16 +44,18 @@ public sealed class Receipts(TimeProvider machine)
         }
     }
 
-    /// <summary>Discards the receipts of tables and groups that do not exist any more.</summary>
-    public void Prune(ReplicaMaps maps)
+    /// <summary>Notes new tables and groups, and discards the receipts of those that do not exist any more.</summary>
+    public void Follow(ReplicaMaps maps)
     {
-        var current = maps.Metadata.Stored.Values
-            .SelectMany(keyspace =>
-                from table in keyspace.Tables.Values
-                from one in maps.For(keyspace.Name)?.Groups ?? []
-                select (table.StorageId, one.Name))
-            .ToHashSet();
-        foreach (var (key, _) in _receipts.Where(pair => !current.Contains((pair.Key.Table, pair.Key.Group))))
+        var (now, metadata) = (Now, maps.Metadata);
+        var current =
+            from keyspace in metadata.Stored.Values
+            where metadata.FormatLevel >= Since
+            from table in keyspace.Tables.Values
+            from one in maps.For(keyspace.Name)?.Groups ?? []
+            select (table.StorageId, one.Name);
+        _expected = current.Distinct().ToDictionary(static key => key, key => _expected.GetValueOrDefault(key, now));
+        foreach (var (key, _) in _receipts.Where(pair => !_expected.ContainsKey((pair.Key.Table, pair.Key.Group))))
         {
             _receipts.TryRemove(key, out _);
         }
@@ -57,13 +63,13 @@ public sealed class Receipts(TimeProvider machine)
 
     /// <summary>How old a write of the peer can be that this replica lacks; null if that is unknown.</summary>
     public TimeSpan? AgeOf(StorageId table, ReplicaGroup group, NodeId peer, Moment now) =>
-        _receipts.TryGetValue(new Key(table, group.Name, peer), out var receipt) ? AgeOf(receipt, now) : null;
+        _receipts.TryGetValue(new Key(table, group.Name, peer), out var receipt) ? AgeOf(receipt.At, now) : null;
 
     /// <summary>The peers that had no writes to some table whose receipt is older than this.</summary>
     public List<NodeId> IdlePeers(TimeSpan age)
     {
         var now = Now;
-        var due = _receipts.Where(pair => pair.Value.Mark != 0 && AgeOf(pair.Value, now) > age);
+        var due = _receipts.Where(pair => pair.Value.Mark != 0 && AgeOf(pair.Value.At, now) > age);
         return [.. due.Select(static pair => pair.Key.Peer).Distinct().Order()];
     }
 
@@ -86,20 +92,45 @@ public sealed class Receipts(TimeProvider machine)
         var now = Now;
         return
         [
-            .. from keyspace in maps.Metadata.Keyspaces.Values
-               where !keyspace.IsLeaderBased
-               from table in keyspace.Tables.Values
-               from one in maps.For(keyspace.Name)?.Groups ?? []
-               where one.Present.Contains(self)
-               from peer in one.Present.Except([self, .. one.Gone])
-               group AgeOf(table.StorageId, one, peer, now) by (table.Keyspace, table.Name, peer) into ages
-               select new PeerBound(ages.Key.Keyspace, ages.Key.Name, ages.Key.peer, ages.Contains(null) ? null : ages.Max()),
+            .. from share in Shares(self, maps, now)
+               where !share.Group.Gone.Contains(share.Peer)
+               group share by (share.Table.Keyspace, share.Table.Name, share.Peer) into same
+               select new PeerBound(same.Key.Keyspace, same.Key.Name, same.Key.Peer, Greatest(same))
+               {
+                   UnknownFor = same.Max(UnknownFor),
+               },
         ];
+
+        TimeSpan? UnknownFor(Share share) =>
+            share.Age is null && _expected.TryGetValue((share.Table.StorageId, share.Group.Name), out var since) ? AgeOf(since, now) : null;
     }
 
+    /// <summary>The bound for each replica group of this node and each other member, over all leaderless tables in use.</summary>
+    public List<GroupBound> GroupBounds(NodeId self, ReplicaMaps maps) =>
+    [
+        .. from share in Shares(self, maps, Now)
+           group share by (share.Group.Name, share.Peer) into same
+           select new GroupBound(same.Key.Name, same.Key.Peer, Greatest(same)),
+    ];
+
+    private static TimeSpan? Greatest(IEnumerable<Share> shares) =>
+        shares.Any(static share => share.Age is null) ? null : shares.Max(static share => share.Age);
+
+    private IEnumerable<Share> Shares(NodeId self, ReplicaMaps maps, Moment now) =>
+        from keyspace in maps.Metadata.Keyspaces.Values
+        where !keyspace.IsLeaderBased
+        from one in maps.For(keyspace.Name)?.Groups ?? []
+        where one.Present.Contains(self)
+        from peer in one.Present.Remove(self)
+        from table in keyspace.Tables.Values
+        select new Share(table, one, peer, AgeOf(table.StorageId, one, peer, now));
+
     /// <summary>The monotonic clock stops in a suspension, and the wall clock can be set back, so the greater age counts.</summary>
-    private TimeSpan AgeOf(Receipt receipt, Moment now) => new(
-        Math.Max(machine.GetElapsedTime(receipt.At.Timestamp, now.Timestamp).Ticks, (now.WallClock - receipt.At.WallClock).Ticks));
+    private TimeSpan AgeOf(Moment then, Moment now) =>
+        new(Math.Max(machine.GetElapsedTime(then.Timestamp, now.Timestamp).Ticks, (now.WallClock - then.WallClock).Ticks));
+
+    /// <summary>The rows that this node shares with a peer, and the age of their receipt.</summary>
+    private readonly record struct Share(TableSchema Table, ReplicaGroup Group, NodeId Peer, TimeSpan? Age);
 
     private readonly record struct Key(StorageId Table, UInt128 Group, NodeId Peer);
 
@@ -110,4 +141,11 @@ public sealed class Receipts(TimeProvider machine)
 public readonly record struct Moment(long Timestamp, DateTimeOffset WallClock);
 
 /// <param name="Age">This node has every write that the peer acknowledged longer ago than this. Null if that is unknown.</param>
-public sealed record PeerBound(string Keyspace, string Table, NodeId Peer, TimeSpan? Age);
+public sealed record PeerBound(string Keyspace, string Table, NodeId Peer, TimeSpan? Age)
+{
+    /// <summary>How long the age has been unknown. Null if it is known, or the format level has no receipts.</summary>
+    public TimeSpan? UnknownFor { get; init; }
+}
+
+/// <param name="Age">As in <see cref="PeerBound"/>, for the ranges of one replica group.</param>
+public sealed record GroupBound(UInt128 Group, NodeId Peer, TimeSpan? Age);

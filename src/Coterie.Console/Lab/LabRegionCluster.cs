@@ -56,4 +56,16 @@ public sealed class LabRegionCluster : IRegionCluster
                 .Sum(static line => double.Parse(line.AsSpan(line.LastIndexOf(' ')), CultureInfo.InvariantCulture))));
         return (long)sums.Sum();
     }
+
+    public Task CompareAsync(string keyspace, CancellationToken cancellationToken) => Task.WhenAll(_nodes.Select(node =>
+        new NodeRepair(_admin, TimeProvider.System)
+            .RunAsync(node.Place.Admin, new RepairRequest(keyspace), static _ => { }, cancellationToken)));
+
+    public async Task<IReadOnlyList<RegionAge>> BoundsAsync(string keyspace, CancellationToken cancellationToken)
+    {
+        var reports = await Task.WhenAll(_nodes.Select(async node =>
+            (node.Place.Name, await _admin.GetAsync(node.Place.Admin, "/api/status", AdminJson.Default.StatusReport, cancellationToken))));
+        var bounds = TablePairs.Of(reports, static peer => peer.Label).FirstOrDefault(table => table.Keyspace == keyspace)?.Regions ?? [];
+        return [.. Regions.Select(region => new RegionAge(region.Key, bounds.FirstOrDefault(one => one.Datacenter == region.Key)?.Seconds))];
+    }
 }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Coterie.Host.Admin;
 using Coterie.Host.Admin.History;
 using Coterie.WebConsole.Cluster;
 using Coterie.WebConsole.Quorum;
@@ -23,7 +24,7 @@ internal sealed record ChartTopic(string Id, string Title, string Help, Func<His
         new("disk", "Disk", "Data that the node stores", static sample => sample.DiskBytes,
             static bytes => ClusterText.Bytes((long)bytes), static most => RoundIn(most, 1 << 10, 1 << 20, 1 << 30, 1L << 40)),
         new("staleness", "Staleness", "The bound of the worst table", static sample => sample.SecondsStale,
-            static seconds => ClusterText.Seconds(seconds), static most => RoundIn(Math.Max(most, 10), 1, 60, 3_600, 86_400)),
+            static seconds => RegionBound.Describe(seconds), static most => RoundIn(Math.Max(most, 10), 1, 60, 3_600, 86_400)),
     ];
 
     private static ChartTopic Rate(string id, string title, string help, Func<HistorySample, double?> value) =>

@@ -92,8 +92,14 @@ public sealed class ReadCoordinator : IReadCoordinator, IAsyncDisposable
     {
         var (one, wait) = (new ReplicaRequirement(RequirementScope.Anywhere, 1), TwoCopies.ReadWait(request.Timeout));
         var own = await ReadFromAsync(request with { Requirement = one, Timeout = wait, IsTentative = true }, _chooseSelf);
+        if (!own.Outcome.IsSuccess)
+        {
+            return await ReadAsync(request with { MaxStaleness = null, Timeout = request.Timeout - wait });
+        }
+
+        _counters.ReadsWithinBound.Increment();
         own.Report?.Staleness = staleness;
-        return own.Outcome.IsSuccess ? own : await ReadAsync(request with { MaxStaleness = null, Timeout = request.Timeout - wait });
+        return own;
     }
 
     private bool AwaitsTwoCopies(in ReadRequest request) =>

@@ -42,7 +42,7 @@ public static class AdminNeeds
         "/healthz" or "/readyz" => AdminNeed.Nothing,
         "/metrics" => AdminNeed.Metrics,
         "/api/status" or "/api/ring" or "/api/replicas" or "/api/format" or "/api/snapshots" or "/api/dropped" or "/api/history"
-            or "/api/recovery" or PlacementReport.Path or ProcessorsReport.Path or NewConnectionsReport.Path =>
+            or "/api/recovery" or PlacementReport.Path or ProcessorsReport.Path or NewConnectionsReport.Path or StalenessReport.Path =>
             AdminNeed.Watching,
         Self => AdminNeed.Login,
         "/api/trees" or "/api/trees/compare" or "/api/trees/row" => AdminNeed.Reading,

@@ -53,7 +53,6 @@ internal sealed class ReplicaRuntime : IAsyncDisposable
         PendingProposals = new PendingProposals(node.Time) { Distances = cluster.Context.Distances };
         Deletes = deletes;
         deletes.Exchanges.OldestPendingProposal = PendingProposals.OldestOf;
-        deletes.Exchanges.Receipts = cluster.Context.Receipts;
         Counting = new CountingIdentity(node.State, deletes.Index);
         cluster.Messenger.Register(Counts, Verb.Count);
         cluster.Messenger.Register(Backlog, Verb.Backlog);
@@ -176,7 +175,8 @@ internal sealed class ReplicaRuntime : IAsyncDisposable
     public static Horizons LoadDeletes(NodeContext node, ClusterRuntime cluster)
     {
         var options = new HorizonsOptions { ClockSkewMax = node.ClockSkewMax, WritesWaitedFor = node.Options.Timeouts.LongestWrite };
-        return new Horizons(cluster.Self, node.Engine, node.Writer, cluster.Metadata, cluster.Maps, node.Time, options);
+        return new Horizons(
+            cluster.Self, node.Engine, node.Writer, cluster.Metadata, cluster.Maps, cluster.Context.Receipts, node.Time, options);
     }
 
     /// <summary>Starts the background work. Call it once the node is a member.</summary>

@@ -18,7 +18,8 @@ public sealed class ExchangeLedger
     private readonly TimeSpan _writesWaitedFor;
     private readonly long _started;
 
-    internal ExchangeLedger(NodeId self, HorizonIndex index, HorizonStore store, TimeProvider time, TimeSpan writesWaitedFor)
+    internal ExchangeLedger(
+        NodeId self, HorizonIndex index, HorizonStore store, Receipts receipts, TimeProvider time, TimeSpan writesWaitedFor)
     {
         _self = self;
         _index = index;
@@ -26,7 +27,7 @@ public sealed class ExchangeLedger
         _time = time;
         _writesWaitedFor = writesWaitedFor;
         _started = time.GetTimestamp();
-        Receipts = new Receipts(time);
+        Receipts = receipts;
     }
 
     /// <summary>True once every write that this node acknowledged before its restart has completed or timed out at its coordinator. Only exchanges begun after
@@ -37,7 +38,7 @@ public sealed class ExchangeLedger
     public Func<bool> IsStandIn { get; set; } = static () => false;
 
     /// <summary>Gets a receipt for each exchange that counts.</summary>
-    public Receipts Receipts { get; set; }
+    public Receipts Receipts { get; }
 
     /// <summary>The time until <see cref="WriteTimeoutElapsed"/>; negative afterwards.</summary>
     public TimeSpan UntilWritesHaveEnded => _writesWaitedFor - _time.GetElapsedTime(_started);

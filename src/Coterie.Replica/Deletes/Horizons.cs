@@ -1,5 +1,6 @@
 using Coterie.Cluster.Metadata.View;
 using Coterie.Cluster.Ring;
+using Coterie.Cluster.Staleness;
 using Coterie.Model.Formats;
 using Coterie.Model.Metadata.Losses;
 using Coterie.Model.Threading;
@@ -26,14 +27,15 @@ public sealed class Horizons
 
     /// <exception cref="MalformedDataException">A stored state is corrupt.</exception>
     public Horizons(
-        NodeId self, IStorageEngine engine, IStorageWriter writer, IMetadataView metadata, ReplicaMaps maps, TimeProvider time, HorizonsOptions options)
+        NodeId self, IStorageEngine engine, IStorageWriter writer, IMetadataView metadata, ReplicaMaps maps, Receipts receipts,
+        TimeProvider time, HorizonsOptions options)
     {
         _store = new HorizonStore(engine, writer);
         _store.Load();
         (_self, _metadata) = (self, metadata);
         _losses = new DataLossState(self, _store);
         Index = new HorizonIndex(self, metadata, maps, time, options.ClockSkewMax, _store, _losses);
-        Exchanges = new ExchangeLedger(self, Index, _store, time, options.WritesWaitedFor);
+        Exchanges = new ExchangeLedger(self, Index, _store, receipts, time, options.WritesWaitedFor);
     }
 
     public NodeId Self => _self;

@@ -11,7 +11,7 @@ namespace Coterie.Replica.Merkle;
 /// <remarks>A conditional write can be acknowledged before any replica has it in its rows, so a pending one counts as a write.</remarks>
 public sealed class TableMarksHandler(ClusterContext cluster, MerkleLeaves leaves, PendingProposals proposals) : IRequestHandler
 {
-    private const int WaitsMax = 5;
+    private static readonly TimeSpan CommitTime = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan Wait = TimeSpan.FromMilliseconds(20);
 
     /// <summary>A sender with earlier metadata gets no marks, since writes may go to tables or replicas unknown to it.</summary>
@@ -33,9 +33,10 @@ public sealed class TableMarksHandler(ClusterContext cluster, MerkleLeaves leave
     /// <param name="epoch">The epoch of the request.</param>
     public async Task<long?> MarkAfterProposalsAsync(StorageId table, ReplicaGroup group, long timestamp, Epoch epoch)
     {
-        for (var waits = 0; IsPending(); waits++)
+        // A commit follows its accept after one round trip, or after three if the fast path fails.
+        for (var waited = Wait; IsPending(); waited += Wait)
         {
-            if (waits == WaitsMax)
+            if (waited > cluster.Distances.Wait(CommitTime, trips: 3))
             {
                 return null;
             }

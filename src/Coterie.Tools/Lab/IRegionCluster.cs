@@ -13,4 +13,10 @@ public interface IRegionCluster
 
     /// <summary>The bytes that all nodes have sent to other data centres so far.</summary>
     Task<long> BytesOnLinkAsync(CancellationToken cancellationToken);
+
+    /// <summary>Has all replicas of the keyspace compared now, which nodes otherwise do once in each interval of repair.</summary>
+    Task CompareAsync(string keyspace, CancellationToken cancellationToken);
+
+    /// <summary>Each region's bound on the staleness of the keyspace's only table.</summary>
+    Task<IReadOnlyList<RegionAge>> BoundsAsync(string keyspace, CancellationToken cancellationToken);
 }

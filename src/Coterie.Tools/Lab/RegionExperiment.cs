@@ -7,9 +7,10 @@ namespace Coterie.Tools.Lab;
 
 /// <summary>
 /// Writes in every region at LOCAL_QUORUM and at QUORUM, first over a distant link and then while it is cut. Afterwards it measures how
-/// long the regions take to converge. The table stays until the next run, so that it can be inspected.
+/// long the regions take to converge. It also reads each region's bound on staleness. The table stays until the next run, so that it can
+/// be inspected.
 /// </summary>
-/// <param name="report">Called at the start, after each phase, and with the result.</param>
+/// <param name="report">Called at the start, after each phase and each reading of the bounds, and with the result.</param>
 public sealed class RegionExperiment(IRegionCluster cluster, RegionSettings settings, TimeProvider time, Action<RegionReport> report)
 {
     public const string Keyspace = "coterie_lab_regions";
@@ -17,6 +18,7 @@ public sealed class RegionExperiment(IRegionCluster cluster, RegionSettings sett
     internal const string Table = $"{Keyspace}.events";
 
     private const int RowsOfRead = 5_000;
+    private const int BoundsOfCut = 3;
 
     private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
@@ -25,6 +27,7 @@ public sealed class RegionExperiment(IRegionCluster cluster, RegionSettings sett
     private readonly List<NodeClient> _nodes = [];
     private readonly List<RegionWrites> _streams = [];
     private readonly List<RegionLine> _lines = [];
+    private readonly List<RegionBounds> _bounds = [];
 
     /// <summary>Runs all phases. The link is whole and without a delay afterwards, even if a phase fails.</summary>
     public async Task<RegionReport> RunAsync(CancellationToken cancellationToken)
@@ -37,17 +40,23 @@ public sealed class RegionExperiment(IRegionCluster cluster, RegionSettings sett
             await WriteAsync(isCut: false, WarmUp, cancellationToken);
             var start = await TotalsAsync(cancellationToken);
             _lines.AddRange(await WriteAsync(isCut: false, settings.Calm, cancellationToken));
-            var live = await TotalsAsync(cancellationToken);
-            Report(null);
+            var live = Between(start, await TotalsAsync(cancellationToken));
+            await cluster.CompareAsync(Keyspace, cancellationToken);
+            await ReadBoundsAsync("before the cut", cancellationToken);
 
+            var cut = await TotalsAsync(cancellationToken);
             await cluster.SetLinkAsync(settings.RoundTrip, isCut: true);
-            _lines.AddRange(await WriteAsync(isCut: true, settings.Down, cancellationToken));
+            var writes = WriteAsync(isCut: true, settings.Down, cancellationToken);
+            await Task.WhenAll(writes, WatchBoundsAsync(cancellationToken));
+            _lines.AddRange(await writes);
             Report(null);
 
             await cluster.SetLinkAsync(settings.RoundTrip, isCut: false);
             var (seconds, missing) = await ConvergeAsync(cancellationToken);
-            var end = await TotalsAsync(cancellationToken);
-            return Report(new RegionResult(seconds, missing, Between(start, live), Between(live, end)));
+            var catchUp = Between(cut, await TotalsAsync(cancellationToken));
+            await cluster.CompareAsync(Keyspace, cancellationToken);
+            await ReadBoundsAsync(RegionBounds.AfterCut, cancellationToken);
+            return Report(new RegionResult(seconds, missing, live, catchUp));
         }
         finally
         {
@@ -88,6 +97,23 @@ public sealed class RegionExperiment(IRegionCluster cluster, RegionSettings sett
 
     private Task<RegionLine[]> WriteAsync(bool isCut, TimeSpan length, CancellationToken cancellationToken) =>
         Task.WhenAll(_streams.Select(stream => stream.RunAsync(isCut, length, settings.Rate, cancellationToken)));
+
+    private async Task WatchBoundsAsync(CancellationToken cancellationToken)
+    {
+        var began = time.GetTimestamp();
+        for (var reading = 0; reading < BoundsOfCut; reading++)
+        {
+            await Task.Delay(settings.Down / BoundsOfCut, time, cancellationToken);
+            var when = FormattableString.Invariant($"{time.GetElapsedTime(began).TotalSeconds:0} s into the cut");
+            await ReadBoundsAsync(when, cancellationToken);
+        }
+    }
+
+    private async Task ReadBoundsAsync(string when, CancellationToken cancellationToken)
+    {
+        _bounds.Add(new RegionBounds(when, await cluster.BoundsAsync(Keyspace, cancellationToken)));
+        Report(null);
+    }
 
     private async Task<LinkTraffic> TotalsAsync(CancellationToken cancellationToken) =>
         new(_streams.Sum(static stream => stream.WrittenBytes), await cluster.BytesOnLinkAsync(cancellationToken));
@@ -136,7 +162,7 @@ public sealed class RegionExperiment(IRegionCluster cluster, RegionSettings sett
 
     private RegionReport Report(RegionResult? result)
     {
-        var state = new RegionReport(settings.RoundTrip.TotalMilliseconds, [.. _lines], result);
+        var state = new RegionReport(settings.RoundTrip.TotalMilliseconds, [.. _lines], [.. _bounds], result);
         report(state);
         return state;
     }

@@ -4,8 +4,31 @@ namespace Coterie.Tools.Lab;
 
 /// <summary>The state of a run of <see cref="RegionExperiment"/>.</summary>
 /// <param name="Lines">The figures of the phases that have ended.</param>
+/// <param name="Bounds">The bounds on staleness that have been read so far.</param>
 /// <param name="Result">Null until the run has ended.</param>
-public sealed record RegionReport(double RoundTripMilliseconds, IReadOnlyList<RegionLine> Lines, RegionResult? Result);
+public sealed record RegionReport(
+    double RoundTripMilliseconds, IReadOnlyList<RegionLine> Lines, IReadOnlyList<RegionBounds> Bounds, RegionResult? Result);
+
+/// <summary>The regions' bounds on staleness at one moment of the run.</summary>
+public sealed record RegionBounds(string When, IReadOnlyList<RegionAge> Regions)
+{
+    public const string AfterCut = "after the cut";
+
+    public const string Explanation = "Each region has every write that is older than its bound. Only a comparison of the replicas "
+        + "lowers it. The lab asks for one before the cut and after it; otherwise nodes compare once a minute.";
+
+    public string[] Headings() => ["when", .. Regions.Select(static one => $"bound of {one.Region}")];
+
+    /// <summary>The bounds as text, by <see cref="Headings"/>.</summary>
+    public string[] Cells() => [When, .. Regions.Select(static one => one.Describe())];
+}
+
+/// <param name="Seconds">The region has every write that was acknowledged longer ago than this. Null if that is unknown.</param>
+public sealed record RegionAge(string Region, double? Seconds)
+{
+    /// <summary>The bound is rounded up, so that it stays true.</summary>
+    public string Describe() => Seconds is { } known ? string.Create(CultureInfo.InvariantCulture, $"{Math.Ceiling(known)} s") : "unknown";
+}
 
 /// <summary>The writes of one region at one level, while the link was up or cut.</summary>
 /// <param name="MedianMilliseconds">

@@ -239,6 +239,7 @@ public sealed class RangeMoverTests : IMessenger, IAsyncDisposable
             Maps = new ReplicaMaps(_cluster, "dc1"),
             Liveness = _cluster,
             Time = _time,
+            Receipts = new(_time),
             Ids = null!,
         };
         _mover = new RangeMover(context, rack, _cluster.ProposalsOf(self), new RingOptions());

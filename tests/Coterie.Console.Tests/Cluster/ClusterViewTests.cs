@@ -129,7 +129,7 @@ public sealed class ClusterViewTests
     [Fact]
     public void A_failed_comparison_shows_node_names_instead_of_ids()
     {
-        var one = With(FakeSnapshots.Answer(1), new TableReport("k", "a", [new PairReport(FakeSnapshots.Id(3), 5, $"{FakeSnapshots.Id(3)} is down")]));
+        var one = With(FakeSnapshots.Answer(1), new TableReport("k", "a", [new PairReport(FakeSnapshots.Id(3), $"{FakeSnapshots.Id(3)} is down")]));
         Assert.Equal("node1 could not compare with node3: node3 is down", ClusterView.Of(FakeSnapshots.Of(one, FakeSnapshots.Answer(2), FakeSnapshots.Answer(3))).Tables[0].Failure);
     }
 

@@ -49,6 +49,6 @@ public sealed class RepairOverviewTests
         1,
         [.. Enumerable.Range(1, 3).Select(i => new PeerReport($"id{i}", "dc1", "rack1", "", $"127.0.0.{i}:9042", $"127.0.0.{i}:9180", i != 3, i == 3 ? hints : null))])
     {
-        Tables = [new TableReport("shop", "cart", [new PairReport("id3", seconds, null)]) { Bounds = [new("id3", seconds)] }],
+        Tables = [new TableReport("shop", "cart", [new PairReport("id3", null)]) { Bounds = [new("id3", seconds)] }],
     };
 }

@@ -25,6 +25,7 @@ public sealed class AdminAccessTests(GuardedNode guarded) : IClassFixture<Guarde
         ("GET", "/api/new-connections", AdminNeed.Watching, "nobody ann ben root"),
         ("GET", "/api/placement", AdminNeed.Watching, "nobody ann ben root"),
         ("GET", "/api/processors", AdminNeed.Watching, "nobody ann ben root"),
+        ("GET", "/api/staleness", AdminNeed.Watching, "nobody ann ben root"),
         ("GET", "/api/ring", AdminNeed.Watching, "nobody ann ben root"),
         ("GET", "/api/replicas", AdminNeed.Watching, "nobody ann ben root"),
         ("GET", "/api/format", AdminNeed.Watching, "nobody ann ben root"),

@@ -63,13 +63,13 @@ public sealed partial class FaultFindingsTests
         ["overload"] = (
             static r => r with { Requests = Requests(1_000, "Overloaded", 250) },
             "25 % of the requests through node1 .*overloaded"),
-        ["compared"] = (static r => Compared(r, new PairReport("id2", 800, "node2 is ahead")), null),
-        ["new table"] = (static r => Compared(r, new PairReport("id2", null, null) { SecondsSinceCreated = 5 }), null),
+        ["compared"] = (static r => Compared(r, new("id2", 800), "node2 is ahead"), null),
+        ["new table"] = (static r => Compared(r, new("id2", null) { SecondsUnknown = 5 }), null),
         ["never compared"] = (
-            static r => Compared(r, new PairReport("id2", null, null) { SecondsSinceCreated = 1_000 }),
+            static r => Compared(r, new("id2", null) { SecondsUnknown = 1_000 }),
             "^Replicas of shop.cart .* 16min 40s$"),
         ["comparison fails"] = (
-            static r => Compared(r, new PairReport("id2", 1_000, "id2 refused")), @"node1 and node2 have not .* \(node2 refused\)$"),
+            static r => Compared(r, new("id2", 1_000), "id2 refused"), @"node1 and node2 have not .* \(node2 refused\)$"),
         ["equal Raft members"] = (static r => InGroup(r), null),
         ["different Raft members"] = (
             static r => InGroup(r, "bank.accounts"),
@@ -147,7 +147,7 @@ public sealed partial class FaultFindingsTests
     [Fact]
     public void Replicas_are_not_overdue_while_one_is_down_or_has_just_returned()
     {
-        FakeCluster Overdue() => new FakeCluster().Change(1, static report => Compared(report, new PairReport("id2", 5_000, null)));
+        FakeCluster Overdue() => new FakeCluster().Change(1, static report => Compared(report, new("id2", 5_000)));
 
         Assert.Equal(FindingKinds.NodeDown, Assert.Single(Overdue().Kill(2).Survey.Findings()).Kind);
         Assert.Empty(Overdue().Change(2, static report => report with { UptimeSeconds = 30 }).Headlines);
@@ -237,7 +237,8 @@ public sealed partial class FaultFindingsTests
     private static StatusReport InGroup(StatusReport report, params string[] differing) =>
         report with { Groups = [new GroupReport("g", ["id1", "id2", "id3"], "Leader", "id1", 1, 5, 5, 0, 1) { Differing = differing }] };
 
-    private static StatusReport Compared(StatusReport report, PairReport pair) => report with { Tables = [new("shop", "cart", [pair])] };
+    private static StatusReport Compared(StatusReport report, BoundReport bound, string? failure = null) =>
+        report with { Tables = [new("shop", "cart", [new PairReport(bound.Peer, failure)]) { Bounds = [bound] }] };
 
     [GeneratedRegex("runbook: docs/guide/troubleshooting.md#([a-z-]+)")]
     private static partial Regex GuideLink();

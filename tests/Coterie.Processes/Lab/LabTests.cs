@@ -74,6 +74,13 @@ public sealed class LabTests
         Assert.InRange((double)report["lines"]![1]!["medianMilliseconds"]!, 70, double.MaxValue);
         Assert.Equal(0, (int)report["result"]!["missing"]!);
         Assert.InRange((long)report["result"]!["catchUp"]!["crossed"]!, 1, long.MaxValue);
+        foreach (var region in new[] { 0, 1 })
+        {
+            var bounds = report["bounds"]!.AsArray().Select(one => (double)one!["regions"]![region]!["seconds"]!).ToList();
+            Assert.Equal(bounds[..^1].Order(), bounds[..^1]);
+            Assert.InRange(bounds[^2], 3, double.MaxValue);
+            Assert.InRange(bounds[^1], 0, bounds[^2]);
+        }
     }
 
     [Fact]

@@ -24,19 +24,29 @@ public sealed class RegionTests
         Assert.Contains("no node in rack none of west", (await AskAsync("status", "--can-stop", "--rack", "none")).Error);
         Assert.Contains("alive", (await AskAsync("take-over", "--datacenter", "east", "--yes")).Error, StringComparison.Ordinal);
 
+        await Until.TrueAsync("all bounds are known", async () => (await AskAsync("repair")).ExitCode == 0
+            && JsonNode.Parse((await AskAsync("status", "--json")).Output)!["tables"]![0]!["secondsStale"] is not null);
         await regions.SetLinkAsync(TimeSpan.Zero, isCut: true);
         await Until.TrueAsync("the cut is noticed", async () => await ReadinessAsync("") == HttpStatusCode.ServiceUnavailable);
         Assert.Equal(HttpStatusCode.OK, await ReadinessAsync("?majority=local"));
         await client.AskAsync("INSERT INTO shop.cart (id) VALUES (1)", ConsistencyLevel.LocalQuorum);
 
+        Assert.Matches(@"shop\.cart .* west .*\ds .*waits for", (await AskAsync("status")).Output);
+        Assert.NotEqual(0, (await ReadAtQuorumAsync("OFF")).ExitCode);
+        Assert.Equal(0, (await ReadAtQuorumAsync("1h")).ExitCode);
+
         CommandResult? given = null;
         await Until.TrueAsync("east is given up", async () =>
             (given = await AskAsync("take-over", "--datacenter", "east", "--yes")).ExitCode == 0);
         Assert.Contains("writes at LOCAL_QUORUM or below that east has acknowledged", given!.Output, StringComparison.Ordinal);
+        Assert.Matches(@"acknowledged before \S+ \S+Z are here", given.Output);
         Assert.Single((await client.EventuallyAsync("SELECT id FROM shop.cart", ConsistencyLevel.All)).Rows);
         await NodeMetrics.ReadyAsync(contact);
 
         Task<CommandResult> AskAsync(params string[] command) => CoterieCommand.RunAsync([.. command, "--contact", $"{contact.Admin}"]);
+
+        Task<CommandResult> ReadAtQuorumAsync(string age) => CoterieCommand.RunAsync(
+            "cql", "--contact", $"{contact.Cql}", "-e", $"CONSISTENCY QUORUM; STALENESS {age}; SELECT id FROM shop.cart WHERE id = 1;");
 
         async Task<HttpStatusCode> ReadinessAsync(string query)
         {

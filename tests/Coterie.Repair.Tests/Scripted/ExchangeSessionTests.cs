@@ -62,6 +62,24 @@ public sealed class ExchangeSessionTests
         Assert.All(_cluster.Requests, static sent => Assert.Equal(Verb.TreeBegin, sent.Verb));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_mark_that_the_peer_withdraws_gives_no_receipt(bool isWithdrawn)
+    {
+        _cluster.Answer = sent => sent.Verb switch
+        {
+            Verb.TreeBegin => Complete with { Mark = sent.IsToPeer ? 7 : 9 },
+            Verb.TreeBarrier when sent.IsToPeer && isWithdrawn => new byte[] { 1 },
+            _ => null,
+        };
+
+        var end = _cluster.Finish(() => RunAsync(Three, Peer, isHandover: false));
+
+        Assert.Equal([isWithdrawn ? null : 7, 9], _cluster.Of(Verb.TreeEnd).Select(static sent => ExchangeRequest.Read(sent.Body).PeerMark));
+        Assert.Equal(!isWithdrawn, end.HasReceipts);
+    }
+
     [Fact]
     public void An_exchange_that_is_no_longer_needed_stops_after_its_step()
     {

@@ -44,15 +44,15 @@ public sealed class RepairRunTests
 
         _cluster.Answer = static _ => null;
         Repair(service);
-        Assert.All(service.Pairs(), static pair => Assert.Equal((null, true), (pair.Failure, pair.EqualAt is not null)));
+        Assert.All(service.Pairs(), static pair => Assert.Null(pair.Failure));
         Assert.Empty(_cluster.LoggedEvents);
     }
 
     [Theory]
-    [InlineData(true, false, true)]
-    [InlineData(true, true, false)]
-    [InlineData(false, true, true)]
-    public void A_dry_run_changes_nothing_and_finds_replicas_equal_only_if_no_row_differs(bool dryRun, bool differs, bool isEqual)
+    [InlineData(true, false)]
+    [InlineData(true, true)]
+    [InlineData(false, true)]
+    public void A_dry_run_counts_the_rows_that_differ_and_begins_no_exchange(bool dryRun, bool differs)
     {
         _cluster.Answer = sent => !differs ? null : sent.Verb switch
         {
@@ -61,23 +61,22 @@ public sealed class RepairRunTests
             Verb.RowFetch => new byte[] { 1 },
             _ => sent.Hashes(_ => Known(sent.IsToPeer ? 2u : 1u, 5)),
         };
-        var service = Service();
-        Assert.All(Repair(service, new RepairRun(null, null, dryRun)), static part => Assert.Null(part.Failure));
+        var parts = Repair(Service(), new RepairRun(null, null, dryRun));
 
-        Assert.All(service.Pairs(), pair => Assert.Equal(isEqual, pair.EqualAt is not null));
+        Assert.All(parts, part => Assert.Equal((null, differs), (part.Failure, part.Figures.RowsDifferent > 0)));
         Assert.Equal(dryRun, _cluster.Of(Verb.TreeBegin).Count == 0);
     }
 
     [Fact]
-    public void A_pair_is_unverified_while_one_of_its_ranges_is()
+    public void A_pair_has_failed_if_one_of_its_ranges_has()
     {
         _cluster = new(RepairTargetTests.Cluster(4, 3));
         _cluster.Answer = static sent =>
             sent.Verb == Verb.TreeBegin && ExchangeRequest.Read(sent.Body).Nodes.Contains(Node(4)) ? ReplyStatus.Failed : null;
-        var (service, began) = (Service(), _cluster.Time.GetUtcNow());
+        var service = Service();
         Repair(service);
 
-        Assert.All(service.Pairs(), pair => Assert.Equal((null, began), (pair.EqualAt, pair.CreatedAt)));
+        Assert.All(service.Pairs(), static pair => Assert.NotNull(pair.Failure));
     }
 
     [Theory]

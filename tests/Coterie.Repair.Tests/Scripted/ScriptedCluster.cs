@@ -67,6 +67,7 @@ internal sealed class ScriptedCluster(ClusterMetadata metadata) : Synchronizatio
         Maps = new ReplicaMaps(View, "dc1"),
         Liveness = this,
         Time = Time,
+        Receipts = new(Time),
         Ids = new EmptyIds(),
         CatchUpAsync = static () => ValueTask.CompletedTask,
     };

@@ -58,7 +58,7 @@ internal sealed class TreeFixture : IMetadataView, IAsyncDisposable
         {
             RehashedMax = rehashedMax,
         };
-        _horizons = new Horizons(default, Engine, _writer, this, new ReplicaMaps(this, "dc1"), Time, new HorizonsOptions());
+        _horizons = new Horizons(default, Engine, _writer, this, new ReplicaMaps(this, "dc1"), new(Time), Time, new HorizonsOptions());
         _repairs = new CopiedRowsHandler(_writer, _tables, _horizons.Index, Counters, NullLogger<CopiedRowsHandler>.Instance);
     }
 

@@ -224,6 +224,7 @@ public sealed class LostMembershipsTests
             Maps = new ReplicaMaps(Node, "dc1"),
             Liveness = Node,
             Time = Node.Time,
+            Receipts = new(Node.Time),
             Ids = null!,
         };
         var survey = new MembershipSurvey(context, lost, static () => []);

@@ -25,7 +25,7 @@ public sealed class RaftRangeStateTests
     {
         var node = Node();
         var maps = new ReplicaMaps(node, "dc1");
-        var horizons = new Horizons(node.Self, node.Engine, node, node, maps, node.Time, new HorizonsOptions());
+        var horizons = new Horizons(node.Self, node.Engine, node, node, maps, new(node.Time), node.Time, new HorizonsOptions());
         _ranges = new RangeStates(node.Self, maps, new LiveTables(node), horizons.Index, _members);
     }
 

@@ -94,12 +94,10 @@ public sealed class LinkTests
             script.Heal();
             Assert.True(script.Cluster.AwaitHandedOff(Script.Limit));
 
-            // A postponed comparison does not count as one.
-            var near = script.Cluster.Nodes[0].Node!;
-            var pairs = script.Cluster.Nodes.SelectMany(node => node.Node!.Repair!.Pairs()
-                .Where(pair => node.Node == near || pair.Peer == near.Id)).ToList();
-            Assert.NotEmpty(pairs);
-            Assert.DoesNotContain(pairs, pair => pair.EqualAt > healed);
+            // A postponed comparison gives no receipt.
+            var bounds = script.Cluster.Nodes[0].Node!.Staleness;
+            Assert.NotEmpty(bounds);
+            Assert.DoesNotContain(bounds, bound => bound.Age < script.Now - healed);
 
             // The far replicas may repair each other, which does not use the link.
             Assert.Equal(0, script.Cluster.Nodes[0].Node!.Counters.Repair.Total().RowsSent);

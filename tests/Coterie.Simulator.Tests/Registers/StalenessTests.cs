@@ -1,7 +1,14 @@
+using Coterie.Cluster.Transport;
+using Coterie.Model.Keys;
+using Coterie.Model.Messages;
+using Coterie.Model.Time;
+using Coterie.Model.Wire;
 using Coterie.Simulator.Client;
 using Coterie.Simulator.Cluster;
+using Coterie.Simulator.Faults;
 using Coterie.Simulator.Runs;
 using Coterie.Simulator.Tests.Runs;
+using Coterie.Storage;
 using static Coterie.Simulator.Workloads.RegisterWorkloadOptions;
 
 namespace Coterie.Simulator.Tests.Registers;
@@ -78,21 +85,58 @@ public sealed class StalenessTests
         Assert.Null(Read(script, All, 3 * Interval));
     });
 
-    /// <summary>Two replicas have the write. One is lost, and the other is emptied, and then compared with the third.</summary>
-    [Fact]
-    public void An_emptied_peer_gives_no_receipt() => Run(Options with { Nodes = 5, Datacenters = 2 }, static script =>
+    /// <summary>Either may have made the node leave rows out of the exchange.</summary>
+    [Theory]
+    [InlineData("nothing")]
+    [InlineData("restart")]
+    [InlineData("damage")]
+    public void A_replica_withdraws_its_mark_after_a_restart_or_damage(string meanwhile) => Run(script =>
     {
-        var (lost, reader, emptied) = (script.Cluster.Nodes[0], script.Cluster.Nodes[2], script.Cluster.Nodes[4]);
-        script.CutOff(reader);
-        script.Must("UPDATE k.t SET v = 2 WHERE k = 0");
-        lost.Kill();
-        emptied.LoseStore();
-        script.Cluster.Simulation.Network.HealAll();
-        emptied.Start();
-        script.Wait(9 * Interval);
+        var (node, table) = (script.Cluster.Nodes[0], script.Cluster.Newest.Table("k", "t")!.StorageId);
+        var (group, peer) = (node.Node!.Maps!.For("k")!.Groups[0], script.Cluster.Nodes[1]);
+        var begun = new CreationTime(script.Now.ToUnixTimeMilliseconds());
+        var request = new ExchangeRequest(table, group.Nodes, peer.Node!.Id, begun, null, default) { Group = group.Name }.ToBytes();
+        Assert.NotNull(ExchangeReply.Read(Ask(Verb.TreeBegin, request), members: 3).Mark);
 
-        Assert.Null(Read(script, Quorum, 3 * Interval));
+        if (meanwhile == "restart")
+        {
+            node.Kill();
+            node.Start();
+            script.Cluster.AwaitServing(Script.Limit);
+        }
+        else if (meanwhile == "damage")
+        {
+            node.Damage(StorageArea.Data, KeyRange.Of(table));
+            Ask(Verb.RowDigests, new TreeRangeRequest(new(table, Cut: 0, Salt: 1, WithRecent: true), KeyRange.Of(table)).ToBytes());
+        }
+
+        Assert.Equal(meanwhile == "nothing" ? [] : [1], Ask(Verb.TreeBarrier, request));
+
+        byte[] Ask(Verb verb, byte[] body) => script.Cluster.Simulation.Run(
+            node.Machine.Process!,
+            async () => (await node.Node!.Messenger!.AskAsync(node.Node.Id, verb, body, Script.Limit, CancellationToken.None)).Body,
+            Script.Limit);
     });
+
+    /// <summary>Some proposal is pending at almost every moment, and each for longer than a round trip.</summary>
+    [Fact]
+    public void Conditional_writes_between_far_regions_do_not_keep_the_bound_from_falling()
+    {
+        var run = new PaxosRun { Faults = FaultOptions.None, Span = TimeSpan.FromSeconds(9 * Interval) };
+        var bounds = new List<double?>();
+        var far = run with
+        {
+            Cluster = Options with { Datacenters = 3, Distance = TimeSpan.FromMilliseconds(120) },
+            Workload = run.Workload with { Keys = 200, Clients = 12, WriteShare = 1, ThinkTime = TimeSpan.Zero },
+            Plant = cluster => cluster.Simulation.Network.After(
+                run.Span, () => bounds.AddRange(cluster.Nodes.Select(static node => Bound(node)))),
+            HealLimit = TimeSpan.FromMinutes(2),
+        };
+
+        far.Run(1).ThrowIfWrong();
+
+        Assert.Equal(3, bounds.Count(static bound => bound < 4 * Interval));
+    }
 
     [Fact]
     public void A_table_that_was_idle_during_a_refill_gets_its_bounds_back() => Run(static script =>
@@ -112,8 +156,10 @@ public sealed class StalenessTests
         Workload = new() { MaxStaleness = TimeSpan.FromSeconds(12), Keys = 40 },
     }.MustHold(8);
 
-    private static double? Bound(Script script, int node) =>
-        script.Cluster.Nodes[node].Node?.Staleness is [_, ..] bounds && bounds.All(static one => one.Age is not null)
+    private static double? Bound(Script script, int node) => Bound(script.Cluster.Nodes[node]);
+
+    private static double? Bound(SimulatedNode node) =>
+        node.Node?.Staleness is [_, ..] bounds && bounds.All(static one => one.Age is not null)
             ? bounds.Max(static one => one.Age!.Value.TotalSeconds)
             : null;
 
@@ -125,9 +171,7 @@ public sealed class StalenessTests
         return answer.Outcome == CqlOutcome.Ok ? [.. answer.Rows.Select(static row => (long)row[0]![^1])] : null;
     }
 
-    private static void Run(Action<Script> steps) => Run(Options, steps);
-
-    private static void Run(SimulatedClusterOptions options, Action<Script> steps) => Script.Run(options, script =>
+    private static void Run(Action<Script> steps) => Script.Run(Options, script =>
     {
         script.Must(
             "CREATE KEYSPACE k WITH replication = {'class': 'NetworkTopologyStrategy', 'dc1': 3}",

@@ -1,3 +1,4 @@
+using Coterie.Simulator.Checkers;
 using Coterie.Simulator.Faults;
 using Coterie.Simulator.Swarm;
 using Coterie.Simulator.Tests.Runs;
@@ -39,7 +40,7 @@ public sealed class SwarmTests
             .. Enum.GetValues<FaultKind>().Select(static kind => $"injected: {kind}"),
             "damaged store set aside", "complete copy checked after a lost disk",
             "old store set aside", "stored data has filled a disk", "a backup was restored", "dropped table restored", "fault: downgraded",
-            "several stores torn at once", Compactions.Situation,
+            "several stores torn at once", Compactions.Situation, StalenessWatch.Checked, "read answered within the bound",
         ]);
 
     [Fact]

@@ -1,4 +1,3 @@
-using System.Buffers;
 using Coterie.Model.Ids;
 using Coterie.Model.Keys;
 using Coterie.Model.Schema;
@@ -6,6 +5,7 @@ using Coterie.Replica.Tables;
 using Coterie.Simulator.Cluster;
 using Coterie.Simulator.Kernel;
 using Coterie.Storage;
+using static Coterie.Simulator.Checkers.StoredKeys;
 
 namespace Coterie.Simulator.Checkers;
 
@@ -41,19 +41,6 @@ public sealed class CompletenessWatch(SimulatedCluster cluster)
 
     private static bool KeepsRows(TableSchema table) => table is { PartOf: null, Dropped.IsEmpty: true }
         && table.Options is { GcGrace.TotalDays: >= 1, DefaultTimeToLiveSeconds: 0, MaxTimeToLiveSeconds: 0 };
-
-    /// <summary>Reads past the disk's damage, which a checker must neither meet nor make known.</summary>
-    private static T Undamaged<T>(SimulatedNode node, Func<IStorageEngine, T> read)
-    {
-        var damage = node.Disk.IsDamaged;
-        node.Disk.IsDamaged = null;
-        var result = read(node.Engine!);
-        node.Disk.IsDamaged = damage;
-        return result;
-    }
-
-    private static bool Has(SimulatedNode node, byte[] key) =>
-        Undamaged(node, engine => engine.Get(StorageArea.Data, key, new ArrayBufferWriter<byte>(), cachedOnly: false) == GetResult.Found);
 
     private void TakeSample(SimulatedNode source, List<SimulatedNode> running)
     {

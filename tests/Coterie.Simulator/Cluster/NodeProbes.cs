@@ -24,6 +24,7 @@ internal static class NodeProbes
         probes.Hit("repair sent", coordinator.RepairsSent.Value);
         probes.Hit("repair failed", coordinator.RepairsFailed.Value);
         probes.Hit("speculative read", coordinator.SpeculativeReads.Value);
+        probes.Hit("read answered within the bound", coordinator.ReadsWithinBound.Value);
         probes.Hit("short read continued", coordinator.ShortReads.Value);
 
         var replica = node.Counters.Replica;

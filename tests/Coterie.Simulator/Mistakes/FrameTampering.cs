@@ -13,9 +13,16 @@ public delegate (PeerFrameHeader Header, byte[] Body) FrameChange(Verb verb, Pee
 /// <remarks>Handshakes pass unchanged, and compressed frames pass inflated.</remarks>
 public sealed class FrameTampering(FrameChange change) : IStreamTampering
 {
+    private const byte UnknownVerb = 250;
+
     private readonly Dictionary<ulong, Verb> _asked = [];
     private readonly Half _toServer = new();
     private readonly Half _toClient = new();
+
+    /// <summary>Makes the chosen requests fail without an effect, and passes all other frames to <paramref name="change"/>.</summary>
+    public static FrameTampering Dropping(Func<Verb, bool> isDropped, FrameChange? change) => new((verb, header, body) =>
+        header.Kind == PeerFrameKind.Request && isDropped(verb) ? (header with { Code = UnknownVerb }, body)
+        : change?.Invoke(verb, header, body) ?? (header, body));
 
     public byte[] ToServer(byte[] chunk) => _toServer.Pass(chunk, Rewrite);
 

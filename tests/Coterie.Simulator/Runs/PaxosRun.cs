@@ -52,19 +52,20 @@ public sealed record PaxosRun : WorkloadRun
         var workload = new RegisterWorkload(cluster.Simulation, nodes, Workload);
         workload.CreateTable(Replication, "BLOCKING", TimeSpan.FromSeconds(30));
         workload.Start();
-        return new(() => workload.Stop(TimeSpan.FromSeconds(30)), report => Check(workload, report));
+        var bounds = new StalenessWatch(cluster, workload, Workload);
+        return new(() => workload.Stop(TimeSpan.FromSeconds(30)), report => Check(workload, bounds, report));
     }
 
     /// <summary>If there are several data centres, all clients use the first.</summary>
     protected override IReadOnlyList<IPEndPoint> NodesOfClients(SimulatedCluster cluster) =>
         [.. cluster.CqlAddresses.Where((_, index) => index % Cluster.Datacenters == 0)];
 
-    private void Check(RegisterWorkload workload, RunReport report)
+    private void Check(RegisterWorkload workload, StalenessWatch bounds, RunReport report)
     {
         workload.WriteAll(WriteLimit);
         workload.ReadBack(RegisterWorkloadOptions.All, HealLimit);
         (report.Succeeded, report.Failed) = (workload.Succeeded, workload.Failed);
-        report.Wrong = workload.Check(RegisterRule.Full);
+        report.Wrong = workload.Check(RegisterRule.Full) ?? bounds.Stop();
     }
 
     /// <summary>Returns this run without the wait queue for contending writes, as below format level 8, so ballots often collide.</summary>

@@ -21,10 +21,11 @@ public sealed record RegisterRun : WorkloadRun
         var workload = new RegisterWorkload(cluster.Simulation, nodes, Workload);
         workload.CreateTable(Replication, ReadRepair, TimeSpan.FromSeconds(30));
         workload.Start();
-        return new(() => workload.Stop(TimeSpan.FromSeconds(30)), report => Check(cluster, workload, report));
+        var bounds = new StalenessWatch(cluster, workload, Workload);
+        return new(() => workload.Stop(TimeSpan.FromSeconds(30)), report => Check(cluster, workload, bounds, report));
     }
 
-    private void Check(SimulatedCluster cluster, RegisterWorkload workload, RunReport report)
+    private void Check(SimulatedCluster cluster, RegisterWorkload workload, StalenessWatch bounds, RunReport report)
     {
         if (Workload.WriteConsistency == RegisterWorkloadOptions.Any && !cluster.AwaitDrained(HealLimit))
         {
@@ -34,7 +35,7 @@ public sealed record RegisterRun : WorkloadRun
 
         workload.ReadBack(RegisterWorkloadOptions.All, HealLimit);
         (report.Succeeded, report.Failed) = (workload.Succeeded, workload.Failed);
-        report.Wrong = workload.Check(Rule);
+        report.Wrong = workload.Check(Rule) ?? bounds.Stop();
 
         // Only blocking read repair is complete by the time that the read returns.
         if (report.Wrong is null && ReadRepair == "BLOCKING")

@@ -48,7 +48,7 @@ public sealed record SlowComparisonRun : ClusterRun
 
     private static TimeSpan OldestComparison(SimulatedCluster cluster, string table) => (
         from node in cluster.Nodes
-        from pair in node.Node!.Repair!.Pairs()
-        where pair.Table == table
-        select node.Node!.Time.GetUtcNow() - pair.EqualAt.GetValueOrDefault()).Max();
+        from bound in node.Node!.Staleness
+        where bound.Table == table
+        select bound.Age ?? TimeSpan.MaxValue).Max();
 }

@@ -140,15 +140,24 @@ internal sealed class LostMajority(SimulatedCluster cluster, FaultPlan faults)
         return answer.Task;
     }
 
-    /// <summary>With small limits and far data centres, one comparison can take longer than <paramref name="least"/>.</summary>
+    /// <summary>Lets background repair work, and then repairs on request, because only that says when all replicas were compared.</summary>
     private void AwaitCompared(TimeSpan least)
     {
-        var begun = cluster.Nodes.Select(static node => (node.Node!.Repair!, node.Node.Time.GetUtcNow())).ToList();
         cluster.Simulation.RunFor(least);
-        Await(() => begun.TrueForAll(HasComparedAll), "before the loss, not all replicas were compared");
+        var runs = new Dictionary<SimulatedNode, RepairRun>();
+        Await(() => cluster.Nodes.Count(HasComparedAll) == cluster.Nodes.Count, "before the loss, not all replicas were compared");
 
-        static bool HasComparedAll((RepairService Repair, DateTimeOffset Since) node) =>
-            node.Repair.Pairs().All(pair => pair.EqualAt >= node.Since);
+        bool HasComparedAll(SimulatedNode node)
+        {
+            if (runs.GetValueOrDefault(node) is { } begun && (!begun.IsDone || begun.Parts().All(static part => part.Failure is null)))
+            {
+                return begun.IsDone;
+            }
+
+            var run = runs[node] = new RepairRun(keyspace: null, table: null, dryRun: false);
+            node.Machine.Process!.Post(() => node.Node!.Repair!.Begin(run));
+            return false;
+        }
     }
 
     private void AwaitWhole(string when) =>

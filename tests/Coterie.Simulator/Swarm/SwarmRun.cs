@@ -1,4 +1,5 @@
 using System.Net;
+using Coterie.Cluster.Staleness;
 using Coterie.Node;
 using Coterie.Simulator.Backups;
 using Coterie.Simulator.Checkers;
@@ -181,6 +182,12 @@ public sealed record SwarmRun : ClusterRun
         report.Pairs = [.. report.Pairs.Union(Pair.Of(met, injected, plan.Layouts))];
         report.Wrong = completeness.Wrong ?? report.Wrong;
         use.Observe();
+
+        // The check of backups has abandoned the cluster.
+        if (!plan.Has(Feature.Backups) && cluster.Newest.FormatLevel >= Receipts.Since)
+        {
+            report.Wrong ??= StalenessWatch.AwaitBelow(cluster, 2 * RepairInterval, HealLimit);
+        }
     }
 
     /// <summary>A takeover makes the earlier records of such a feed or stream unreadable, so its workload is checked before it.</summary>

@@ -14,6 +14,8 @@ namespace Coterie.Simulator.Workloads;
 /// </summary>
 public sealed class RegisterWorkload
 {
+    public const string TableName = "registers";
+
     private readonly Simulation _simulation;
     private readonly IReadOnlyList<IPEndPoint> _nodes;
     private readonly RegisterWorkloadOptions _options;
@@ -50,7 +52,7 @@ public sealed class RegisterWorkload
 
     public IReadOnlyList<RegisterHistory> Histories => _histories;
 
-    private string Table => $"{_options.Keyspace}.registers";
+    private string Table => $"{_options.Keyspace}.{TableName}";
 
     private string Prefix => _options.RowPrefix;
 

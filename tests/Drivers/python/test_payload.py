@@ -5,6 +5,7 @@ from cassandra import ConsistencyLevel, InvalidRequest
 from cassandra.query import SimpleStatement
 
 from conftest import vote
+from coterie_cluster import wait_until
 
 READ = "SELECT v FROM t WHERE id = 1"
 
@@ -78,6 +79,20 @@ def test_a_number_that_is_none_is_refused(table, value):
         with pytest.raises(InvalidRequest, match="coterie.required"):
             table.execute(READ, custom_payload={"coterie.required": value})
     assert table.execute(READ).one().v == "x"
+
+
+def test_one_replica_answers_a_read_that_accepts_an_age(table, cluster):
+    def staleness(milliseconds):
+        return vote(table, READ, **{"coterie.staleness": milliseconds}).get("staleness_ms")
+
+    def is_answered_alone():
+        cluster.nodes[0].run("repair", table.keyspace)
+        return staleness(b"3600000") is not None
+
+    wait_until(is_answered_alone, 120, "no read is answered by one replica")
+    assert staleness(b"0") is None
+    with pytest.raises(InvalidRequest, match="coterie.staleness"):
+        staleness(b"2min")
 
 
 def test_unknown_keys_are_ignored(table):

@@ -98,10 +98,11 @@ internal sealed class ClusterSurvey
     public IReadOnlyList<Finding> Advice() => [.. LayoutAdvice.Of(this)];
 }
 
-/// <summary>The JSON context of the reports that only findings need.</summary>
+/// <summary>The JSON context of the reports that only findings and takeovers need.</summary>
 [JsonSourceGenerationOptions(JsonSerializerDefaults.Web)]
 [JsonSerializable(typeof(NewConnectionsReport))]
 [JsonSerializable(typeof(PlacementReport))]
 [JsonSerializable(typeof(ProcessorsReport))]
 [JsonSerializable(typeof(RecoveryReport))]
+[JsonSerializable(typeof(StalenessReport))]
 internal sealed partial class SurveyJson : JsonSerializerContext;

@@ -69,7 +69,7 @@ internal static class UpkeepFindings
             {
                 Kind = FindingKinds.NotCompared,
                 Effect = $"Replicas of {List(overdue.Select(static pair => $"{pair.Keyspace}.{pair.Table}"))} {Risk}",
-                Cause = $"{worst.Nodes} have not been found equal for {Age(worst.Seconds)}"
+                Cause = $"{worst.Nodes} have not finished a comparison for {Age(worst.Seconds)}"
                     + (worst.Failure is { } failure ? $" ({TablePairs.Named(failure, names)})" : ""),
                 Next = $"Compare them now: `coterie repair {worst.Keyspace} {worst.Table}`. If that works, raise `Repair:RowsPerSecond`.",
             };
@@ -89,17 +89,18 @@ internal static class UpkeepFindings
         };
 
     /// <summary>
-    /// Returns the pairs of replicas that have not been found equal for too long. It leaves out pairs that another finding
-    /// explains, and those that a move is still filling.
+    /// Returns the pairs of replicas whose bound on staleness is too old, or has been unknown for too long. It leaves out pairs that
+    /// another finding explains, and those that a move is still filling.
     /// </summary>
     private static IEnumerable<OverduePair> OverduePairs(ClusterSurvey survey, Member member, StatusReport report) =>
         from table in report.Tables
-        from pair in table.Pairs
-        let peer = survey.ById.GetValueOrDefault(pair.Peer)
-        where report.RepairIntervalSeconds > 0 && member.IsUp && peer is { IsUp: true, Report: not null }
-        let seconds = Math.Min(pair.SecondsSinceEqual ?? pair.SecondsSinceCreated ?? 0, peer.Report!.UptimeSeconds)
-        where seconds > 600 + (5 * report.RepairIntervalSeconds) && (report.Moving is null || pair.Failure is not null)
-        select new OverduePair(table.Keyspace, table.Table, $"{member.Name} and {peer.Name}", seconds, pair.Failure);
+        from bound in table.Bounds ?? []
+        let peer = survey.ById.GetValueOrDefault(bound.Peer)
+        where report.RepairIntervalSeconds > 0 && member.ReadTrouble is null && peer is { ReadTrouble: null, Report: not null }
+        let seconds = Math.Min(bound.Seconds ?? bound.SecondsUnknown ?? 0, peer.Report!.UptimeSeconds)
+        let failure = table.Pairs.FirstOrDefault(pair => pair.Peer == bound.Peer)?.Failure
+        where seconds > 600 + (5 * report.RepairIntervalSeconds) && (report.Moving is null || failure is not null)
+        select new OverduePair(table.Keyspace, table.Table, $"{member.Name} and {peer.Name}", seconds, failure);
 
     /// <summary>
     /// Reports tables whose sweeps are held up by other members. Reports from nodes that are cut off are ignored: the other nodes

@@ -41,7 +41,7 @@ internal sealed class NodeReader(CoterieNode node, IStorageEngine engine)
         _repeats = 0;
         var pairs = node.Staleness;
         var oldest = pairs.Max(static pair => pair.Age);
-        _stale = (oldest is { } known ? Math.Round(known.TotalSeconds, 1) : null, pairs.Count(static pair => pair.Age is null));
+        _stale = (oldest is { } known ? Math.Round(known.TotalSeconds, 1, MidpointRounding.ToPositiveInfinity) : null, pairs.Count(static pair => pair.Age is null));
         _repeats = Math.Min(pairs.Count / PairsPerReading, RepeatsMax);
     }
 }

@@ -121,6 +121,7 @@ internal sealed class NodeMeter : IDisposable
         Counter("coordinator_repairs_sent", "Repair mutations", () => counters.RepairsSent.Value);
         Counter("coordinator_repairs_failed", "Repair mutations that were not acknowledged", () => counters.RepairsFailed.Value);
         Counter("coordinator_repairs_dropped", "Background read repairs left out because too many were under way", () => counters.RepairsDropped.Value);
+        Counter("coordinator_reads_within_bound", "Reads with an age that one copy answered", () => counters.ReadsWithinBound.Value);
         Counter("coordinator_speculative_reads", "Replicas asked because another was slow", () => counters.SpeculativeReads.Value);
         Counter("coordinator_short_reads", "Follow-up reads because too few rows were left after merging", () => counters.ShortReads.Value);
         Counter("coordinator_malformed_replies", "Replies that could not be decoded", () => counters.MalformedReplies.Value);

@@ -79,10 +79,9 @@ internal static class ClusterReports
     }
 
     public static IReadOnlyList<TableReport> Tables(
-        ClusterMetadata metadata, IReadOnlyList<RepairPair> pairs, IReadOnlyList<PeerBound> staleness, DateTimeOffset now)
+        ClusterMetadata metadata, IReadOnlyList<RepairPair> pairs, IReadOnlyList<PeerBound> staleness)
     {
-        var bounds = staleness.ToLookup(
-            static bound => (bound.Keyspace, bound.Table), static bound => new BoundReport(bound.Peer.ToString(), bound.Age?.TotalSeconds));
+        var bounds = staleness.ToLookup(static bound => (bound.Keyspace, bound.Table), BoundReport.Of);
         var byTable = pairs.ToLookup(static pair => (pair.Keyspace, pair.Table));
         return
         [
@@ -91,13 +90,7 @@ internal static class ClusterReports
                select new TableReport(
                    table.Keyspace,
                    table.Name,
-                   [
-                       .. from pair in byTable[(table.Keyspace, table.Name)]
-                          select new PairReport(pair.Peer.ToString(), SecondsSince(pair.EqualAt), pair.Failure)
-                          {
-                              SecondsSinceCreated = SecondsSince(pair.CreatedAt),
-                          },
-                   ])
+                   [.. byTable[(table.Keyspace, table.Name)].Select(static pair => new PairReport(pair.Peer.ToString(), pair.Failure))])
                {
                    Bounds = [.. bounds[(table.Keyspace, table.Name)]],
                    IsReplicated = IsReplicated(keyspace),
@@ -107,8 +100,6 @@ internal static class ClusterReports
 
         bool IsReplicated(KeyspaceSchema keyspace) =>
             metadata.Nodes.Count > 1 && keyspace.Replication.FactorsSeenFrom("").Values.Sum() > 1;
-
-        double? SecondsSince(DateTimeOffset? time) => time is { } at ? Math.Max(0, (now - at).TotalSeconds) : null;
     }
 
     public static IReadOnlyList<GroupReport> Groups(IReadOnlyList<GroupStatus> groups, Func<GroupId, IReadOnlyList<string>> differingIn) =>

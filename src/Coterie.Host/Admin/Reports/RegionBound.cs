@@ -46,7 +46,3 @@ public sealed record RegionBound(string Datacenter, IReadOnlyList<NodeBound> Nod
 /// <param name="Seconds">The node has every write that was acknowledged longer ago than this. Null if that is unknown.</param>
 /// <param name="WaitsFor">The other replicas that are down. The bound grows until they are back.</param>
 public sealed record NodeBound(string Node, double? Seconds, IReadOnlyList<string> WaitsFor);
-
-/// <param name="Peer">The id of another replica.</param>
-/// <param name="Seconds">This node has every write that the peer acknowledged longer ago than this. Null if that is unknown.</param>
-public sealed record BoundReport(string Peer, double? Seconds);

@@ -217,13 +217,8 @@ public sealed record TableReport(string Keyspace, string Table, IReadOnlyList<Pa
 }
 
 /// <param name="Peer">The other replica's id.</param>
-/// <param name="SecondsSinceEqual">The time since all shared ranges were last found equal. Null if that has not happened since the node started.</param>
 /// <param name="Failure">Why the last comparison failed, or null if it did not.</param>
-public sealed record PairReport(string Peer, double? SecondsSinceEqual, string? Failure)
-{
-    /// <summary>How long the node has had a range to compare that was never found equal. Null if there is none.</summary>
-    public double? SecondsSinceCreated { get; init; }
-}
+public sealed record PairReport(string Peer, string? Failure);
 
 /// <summary>A Raft group member's view of its own state.</summary>
 /// <param name="Id">The Raft group's id, which is the same on every member.</param>

@@ -76,6 +76,8 @@ internal static class AdminRoutes
             ["/api/replicas"] = (query, _) => new(Replicas(node, query, options.Datacenter)),
             [PlacementReport.Path] = (_, _) => new(Placement(node, options.Datacenter)),
             [ProcessorsReport.Path] = (_, _) => ProcessorsAsync(node),
+            [StalenessReport.Path] = (_, _) =>
+                new(Json(JsonSerializer.Serialize(StalenessReport.Of(node.StalenessOfGroups), SurveyJson.Default.StalenessReport))),
             [NewConnectionsReport.Path] = (_, gone) => NewConnections.TryAllAsync(node, gone),
         };
         history.AddTo(routes);
@@ -127,7 +129,7 @@ internal static class AdminRoutes
             ConnectFailures = ConnectFailureReport.Of(node.Messenger?.Peers() ?? []),
             RecoversVotes = node.RecoversVotes,
             DriversIgnoringPorts = [.. node.DriversIgnoringPorts],
-            Tables = ClusterReports.Tables(node.Metadata, node.Repair?.Pairs() ?? [], node.Staleness, time.GetUtcNow()),
+            Tables = ClusterReports.Tables(node.Metadata, node.Repair?.Pairs() ?? [], node.Staleness),
             Groups = ClusterReports.Groups(node.Groups, node.DifferingIn),
             Feeds = [.. node.FeedBacklogs.Select(static feed => new FeedReport(feed.Keyspace, feed.Table, feed.Writes, feed.Age.TotalSeconds))],
             HeldSweeps = [.. node.HeldSweeps.Select(HeldSweepReport.Of)],
