@@ -42,7 +42,8 @@ internal static class StalenessCase
     {
         await using var db = new CoterieClient($"Contact Points={contact.Cql};Consistency=LOCAL_QUORUM");
         await db.ExecuteAsync($"CREATE TABLE k.t (id int PRIMARY KEY, v blob)");
-        await Parallel.ForAsync(0, Keys, new ParallelOptions { MaxDegreeOfParallelism = InFlight }, async (key, _) => await WriteAsync(key));
+        await Parallel.ForAsync(
+            0, Keys, new ParallelOptions { MaxDegreeOfParallelism = InFlight }, async (key, _) => await WriteAsync(key));
         using var pace = new PeriodicTimer(WritePause);
         var writing = Task.Run(async () =>
         {

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Net;
+using Coterie.Cli.Status;
 using Coterie.Host.Admin;
 using Coterie.Host.Admin.Findings;
 using Coterie.Host.Start;

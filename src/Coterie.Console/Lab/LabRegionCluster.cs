@@ -66,6 +66,7 @@ public sealed class LabRegionCluster : IRegionCluster
         var reports = await Task.WhenAll(_nodes.Select(async node =>
             (node.Place.Name, await _admin.GetAsync(node.Place.Admin, "/api/status", AdminJson.Default.StatusReport, cancellationToken))));
         var bounds = TablePairs.Of(reports, static peer => peer.Label).FirstOrDefault(table => table.Keyspace == keyspace)?.Regions ?? [];
-        return [.. Regions.Select(region => new RegionAge(region.Key, bounds.FirstOrDefault(one => one.Datacenter == region.Key)?.Seconds))];
+        var seconds = bounds.ToDictionary(static one => one.Datacenter, static one => one.Seconds);
+        return [.. Regions.Select(region => new RegionAge(region.Key, seconds.GetValueOrDefault(region.Key)))];
     }
 }

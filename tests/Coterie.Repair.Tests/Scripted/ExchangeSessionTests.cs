@@ -76,7 +76,8 @@ public sealed class ExchangeSessionTests
 
         var end = _cluster.Finish(() => RunAsync(Three, Peer, isHandover: false));
 
-        Assert.Equal([isWithdrawn ? null : 7, 9], _cluster.Of(Verb.TreeEnd).Select(static sent => ExchangeRequest.Read(sent.Body).PeerMark));
+        var marks = _cluster.Of(Verb.TreeEnd).Select(static sent => ExchangeRequest.Read(sent.Body).PeerMark);
+        Assert.Equal([isWithdrawn ? null : 7, 9], marks);
         Assert.Equal(!isWithdrawn, end.HasReceipts);
     }
 

@@ -10,7 +10,7 @@ using Coterie.Simulator.Workloads;
 
 namespace Coterie.Simulator.Tests.Registers;
 
-/// <summary>The dangers of docs/decisions/0057-staleness.md. Each gives a false receipt with its planted mistake, and none without.</summary>
+/// <summary>The dangers of docs/decisions/0057-staleness.md. Each gives a false receipt only with its planted mistake.</summary>
 public sealed class ReceiptMistakeTests
 {
     private const double Interval = 10;

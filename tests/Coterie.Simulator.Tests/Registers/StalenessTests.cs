@@ -107,6 +107,7 @@ public sealed class StalenessTests
         else if (meanwhile == "damage")
         {
             node.Damage(StorageArea.Data, KeyRange.Of(table));
+            node.BadBlock!.Find();
             Ask(Verb.RowDigests, new TreeRangeRequest(new(table, Cut: 0, Salt: 1, WithRecent: true), KeyRange.Of(table)).ToBytes());
         }
 
