@@ -163,6 +163,24 @@ public sealed class ClusterPageTests : BunitContext
     }
 
     [Fact]
+    public async Task The_place_of_a_key_follows_the_cluster()
+    {
+        var one = FakeSnapshots.Answer(1);
+        one = one with { Status = one.Status! with { Tables = [new("shop", "cart", [])] } };
+        var page = Show(FakeSnapshots.Of(one, FakeSnapshots.Answer(2), FakeSnapshots.Answer(3)));
+        await page.InvokeAsync(() => page.Find(".key-form").Submit());
+
+        _locator.IsThirdUp = false;
+        _watch.Publish(FakeSnapshots.Of(one, FakeSnapshots.Answer(2), FakeSnapshots.Silent(3)));
+
+        page.WaitForAssertion(() => Assert.Contains("node3 (down)", page.Find("#key-place").TextContent, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void Nothing_is_said_of_backups_and_feeds_while_no_node_answers() =>
+        Assert.Empty(Show(FakeSnapshots.Of(FakeSnapshots.Silent(1), FakeSnapshots.Silent(2))).FindAll("#backups-title, #feeds-title"));
+
+    [Fact]
     public void Nodes_on_three_machines_have_one_admin_address_and_a_row_each()
     {
         var calm = FakeSnapshots.Calm();

@@ -9,6 +9,8 @@ internal sealed class FakeKeyLocator : IKeyLocator
 {
     public IReadOnlyList<string> Asked { get; private set; } = [];
 
+    public bool IsThirdUp { get; set; } = true;
+
     public Task<RepairReply<IReadOnlyList<SchemaColumn>>> ColumnsAsync(TableName table, CancellationToken cancellationToken) =>
         Task.FromResult(new RepairReply<IReadOnlyList<SchemaColumn>>(
             table.Table == "cart"
@@ -19,7 +21,7 @@ internal sealed class FakeKeyLocator : IKeyLocator
         Asked = key;
         return Task.FromResult(table.Table == "cart"
             ? new RepairReply<KeyPlace>(
-                new($"{table}", key, "0", [new("3", "node3", "dc1", "r", true), new("1", "node1", "dc1", "r", false)]), null)
+                new($"{table}", key, "0", [new("3", "node3", "dc1", "r", IsThirdUp), new("1", "node1", "dc1", "r", false)]), null)
             : RepairReply<KeyPlace>.Refused($"There is no table {table}.", 404));
     }
 }

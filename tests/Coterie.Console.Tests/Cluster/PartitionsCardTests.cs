@@ -43,6 +43,16 @@ public sealed class PartitionsCardTests : BunitContext
     }
 
     [Fact]
+    public void Without_an_answer_the_card_does_not_say_that_there_are_none()
+    {
+        Services.AddSingleton(new Visitor(new ConsoleCluster([])));
+        var card = Render<PartitionsCard>();
+        _watch.Publish(FakeSnapshots.Of(FakeSnapshots.Silent(1)));
+
+        card.WaitForAssertion(() => Assert.Contains("No node has answered.", card.Markup, StringComparison.Ordinal));
+    }
+
+    [Fact]
     public void Partition_keys_are_hidden_from_non_superusers()
     {
         Services.AddSingleton(new Visitor(new ConsoleCluster([]) { NeedsLogin = true }));
