@@ -16,6 +16,7 @@ imports() { /usr/bin/python3 -c "import $1" 2>/dev/null; }
 lacking() {
     case "$1" in
         Coterie.Browser)
+            has curl || say curl
             has chromium-headless-shell chromium chromium-browser google-chrome && return
             if grep -qx ID=debian /etc/os-release; then say chromium-headless-shell; else say chromium; fi
             ;;

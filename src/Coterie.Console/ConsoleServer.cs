@@ -39,11 +39,15 @@ public sealed class ConsoleServer : IAsyncDisposable
     public const int Port = 9080;
 
     private const int ConnectionsMax = 100;
-    private const int BodyBytesMax = 64 << 10;
+
+    /// <summary>
+    /// The limit of a request's body, and of a page's message. An input event has the longest statement twice, in JSON, at up to six bytes
+    /// for each character. A larger message would close the page's connection.
+    /// </summary>
+    private const int MessageBytesMax = 16 * QueryLimits.StatementLengthMax;
 
     /// <summary>The request line limit. It exceeds the query string limit, so that an overlong query reaches the console, which explains the refusal.</summary>
     private const int RequestLineBytesMax = 4 * RequestGuard.QueryLengthMax;
-    private const int CircuitMessageBytesMax = 64 << 10;
     private const int CircuitsKeptMax = 20;
 
     private static readonly TimeSpan CircuitKept = TimeSpan.FromMinutes(1);
@@ -119,7 +123,7 @@ public sealed class ConsoleServer : IAsyncDisposable
             kestrel.AddServerHeader = false;
             kestrel.Limits.MaxConcurrentConnections = ConnectionsMax;
             kestrel.Limits.MaxConcurrentUpgradedConnections = ConnectionsMax;
-            kestrel.Limits.MaxRequestBodySize = BodyBytesMax;
+            kestrel.Limits.MaxRequestBodySize = MessageBytesMax;
             kestrel.Limits.MaxRequestLineSize = RequestLineBytesMax;
             kestrel.Listen(address, https ?? (static _ => { }));
         });
@@ -146,7 +150,7 @@ public sealed class ConsoleServer : IAsyncDisposable
         {
             circuits.DisconnectedCircuitMaxRetained = CircuitsKeptMax;
             circuits.DisconnectedCircuitRetentionPeriod = CircuitKept;
-        }).AddHubOptions(hub => hub.MaximumReceiveMessageSize = CircuitMessageBytesMax);
+        }).AddHubOptions(hub => hub.MaximumReceiveMessageSize = MessageBytesMax);
         if (cluster.NeedsLogin)
         {
             builder.Services.AddSingleton<Sessions>();

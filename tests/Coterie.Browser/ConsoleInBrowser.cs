@@ -97,7 +97,8 @@ public sealed class ConsoleInBrowser : IAsyncLifetime
         : throw new InvalidDataException("first-role");
 
     /// <summary>Opens a blank page in a separate browser profile.</summary>
-    public async Task<ConsolePage> NewPageAsync(int width = LaptopWidth, ColorScheme scheme = ColorScheme.Light)
+    /// <param name="address">The console that the page is for; by default this cluster's.</param>
+    public async Task<ConsolePage> NewPageAsync(int width = LaptopWidth, ColorScheme scheme = ColorScheme.Light, string? address = null)
     {
         var context = await _browser!.NewContextAsync(new BrowserNewContextOptions
         {
@@ -106,7 +107,7 @@ public sealed class ConsoleInBrowser : IAsyncLifetime
             ReducedMotion = ReducedMotion.Reduce,
             HasTouch = width == PhoneWidth,
         });
-        return new ConsolePage(context, await context.NewPageAsync(), Address);
+        return new ConsolePage(context, await context.NewPageAsync(), address ?? Address);
     }
 
     /// <summary>Kills a node's process with SIGKILL.</summary>

@@ -45,6 +45,30 @@ public sealed class ConsolePage : IAsyncDisposable
         await Assertions.Expect(Page.Locator("[aria-busy=true]")).ToHaveCountAsync(0);
     }
 
+    /// <summary>Takes the browser offline, and waits until the page says so.</summary>
+    public async Task DisconnectAsync()
+    {
+        await _context.SetOfflineAsync(true);
+        await Page.EvaluateAsync("() => { Blazor._internal.forceCloseConnection(); }");
+        await Assertions.Expect(Page.Locator("#components-reconnect-modal")).ToBeVisibleAsync();
+    }
+
+    /// <summary>Takes the browser online, and waits until the page has noticed.</summary>
+    public async Task ReconnectAsync()
+    {
+        await _context.SetOfflineAsync(false);
+        await Assertions.Expect(Page.Locator("#components-reconnect-modal")).ToBeHiddenAsync();
+    }
+
+    /// <summary>Presses a button that copies, and returns the clipboard's text.</summary>
+    public async Task<string> CopyAsync(ILocator button)
+    {
+        await _context.GrantPermissionsAsync(["clipboard-read", "clipboard-write"]);
+        await button.ClickAsync();
+        await Assertions.Expect(button).ToHaveTextAsync("Copied");
+        return await Page.EvaluateAsync<string>("navigator.clipboard.readText()");
+    }
+
     /// <summary>Unfolds sections of the Quorum page, by their ids.</summary>
     public async Task UnfoldAsync(params string[] folds)
     {

@@ -46,6 +46,13 @@ public sealed class LoginTests : IAsyncLifetime
         await Expect(second).ToHaveURLAsync(new Regex("/login"));
         await Expect(other.Page).ToHaveURLAsync(new Regex("/login"));
         Assert.Empty(page.BrowserErrors);
+
+        // A page whose session has ended while it had no connection asks for a login, and the next user does not see its statement.
+        await page.DisconnectAsync();
+        await page.Page.Context.ClearCookiesAsync();
+        await page.ReconnectAsync();
+        await LogInAsync(page, "ben", "ben");
+        await Expect(page.Page.Locator("#statement")).ToHaveValueAsync("SELECT * FROM system.local");
     }
 
     [Fact]

@@ -93,6 +93,97 @@ public sealed class QueryPageTests(ConsoleInBrowser console)
     }
 
     [Fact]
+    public async Task A_new_page_is_shown_from_its_top_and_the_previous_one_can_be_shown_again()
+    {
+        await using var page = await OpenAsync(console, "back", ConsoleInBrowser.PhoneWidth);
+        await page.Page.SetViewportSizeAsync(ConsoleInBrowser.PhoneWidth, 400);
+        await page.Page.Locator("#page-size").SelectOptionAsync("10");
+        await RunAsync(page, "SELECT id, a_long_name FROM back.t");
+        await Expect(page.Page.Locator(".result")).ToContainTextAsync("on page 1.");
+        var first = await page.Page.Locator(".result td").AllInnerTextsAsync();
+
+        foreach (var (button, number) in new[] { ("#next-page", 2), ("#next-page", 3), ("#previous-page", 2), ("#previous-page", 1) })
+        {
+            await page.Page.Locator(button).ClickAsync();
+            await Expect(page.Page.Locator(".result")).ToContainTextAsync($"on page {number}.");
+            await Expect(page.Page.Locator(".result tbody tr").First).ToBeInViewportAsync();
+        }
+
+        Assert.Equal(first, await page.Page.Locator(".result td").AllInnerTextsAsync());
+        await Expect(page.Page.Locator("#previous-page")).ToHaveCountAsync(0);
+    }
+
+    [Fact]
+    public async Task The_statement_and_its_settings_are_kept_across_pages_and_a_reload()
+    {
+        const string Kept = "SELECT key FROM system.local";
+        await using var page = await console.OpenAsync("query");
+        await Statement(page).FillAsync(Kept);
+        await page.Page.Locator("#level").SelectOptionAsync("ALL");
+        foreach (var name in new[] { "API", "Query" })
+        {
+            await page.Page.Locator("header nav").GetByRole(AriaRole.Link, new() { Name = name }).ClickAsync();
+            await Expect(page.Page.Locator("h1")).ToHaveTextAsync(name);
+        }
+
+        await Expect(Statement(page)).ToHaveValueAsync(Kept);
+        await Expect(page.Page.Locator(".drawn")).ToHaveTextAsync(Kept);
+
+        await page.GoAsync("query");
+        await Expect(page.Page.Locator(".drawn")).ToHaveTextAsync(Kept);
+        await page.Page.Locator("#run").ClickAsync();
+        await Expect(page.Page.Locator(".asked")).ToHaveTextAsync($"At ALL: {Kept}");
+        Assert.Empty(page.BrowserErrors);
+    }
+
+    [Fact]
+    public async Task A_long_text_is_read_and_copied_whole_and_null_differs_from_its_name()
+    {
+        var text = $"{new string('a', 499)}👨‍👩‍👧  two\nlines \\n {new string('z', 1_485)}";
+        await using var page = await OpenAsync(console, "cells", ConsoleInBrowser.PhoneWidth);
+        await DoAsync(page, $"INSERT INTO cells.t (id, v) VALUES (100, '{text}')");
+        await DoAsync(page, "INSERT INTO cells.t (id, v) VALUES (101, 'null')");
+        var cells = page.Page.Locator(".result td");
+
+        await RunAsync(page, "SELECT v, a_long_name FROM cells.t WHERE id = 101");
+        await Expect(cells).ToHaveTextAsync(["null", "null (no value)"]);
+        await Expect(cells.Last.Locator(".null")).ToHaveCSSAsync("font-style", "italic");
+        await PageChecks.AreRightAsync(page, "query-null-phone-light");
+
+        await RunAsync(page, "SELECT v FROM cells.t WHERE id = 100");
+        await Expect(cells.Locator(".value")).ToHaveTextAsync($"{new string('a', 499)}…");
+        await cells.GetByRole(AriaRole.Button, new() { Name = "Show all 2,000 characters" }).PressAsync("Enter");
+        await Expect(cells.Locator(".value")).ToContainTextAsync("zzz");
+        Assert.Equal(text, await cells.Locator(".value").InnerTextAsync());
+        Assert.Equal(text, await page.CopyAsync(cells.Locator("[data-copy]")));
+        await PageChecks.NothingScrollsSidewaysAsync(page);
+        await PageChecks.AreRightAsync(page, "query-long-phone-light");
+    }
+
+    /// <summary>At ONE a replica needs no bound. At ALL it needs one, and a bound is never 0.</summary>
+    [Fact]
+    public async Task A_read_accepts_an_age_and_the_page_says_which_way_it_took()
+    {
+        await using var page = await OpenAsync(console, "aged");
+        await page.Page.Locator("#level").SelectOptionAsync("ALL");
+        await page.Page.GetByLabel("Accepted age").FillAsync("0s");
+        await RunAsync(page, "SELECT v FROM aged.t WHERE id = 1");
+        await Expect(page.Page.Locator(".way")).ToContainTextAsync("This was an ordinary read at ALL.");
+
+        await page.Page.Locator("#level").SelectOptionAsync("ONE");
+        await page.Page.GetByLabel("Accepted age").FillAsync("2min");
+        await page.Page.Keyboard.PressAsync("Enter");
+        await Expect(page.Page.Locator(".way")).ToContainTextAsync("One replica answered alone, within the accepted age of 2min.");
+        await Expect(page.Page.Locator(".result td")).ToHaveTextAsync("row 1");
+        await PageChecks.AreRightAsync(page, "query-age-laptop-light");
+
+        await page.Page.GetByLabel("Accepted age").FillAsync("soon");
+        await page.Page.Keyboard.PressAsync("Enter");
+        await Expect(page.Page.Locator(".ask #problem")).ToContainTextAsync("such as 2min");
+        await Expect(page.Page.Locator(".result")).ToHaveCountAsync(0);
+    }
+
+    [Fact]
     public async Task A_syntax_error_is_shown_with_its_position_and_the_statement_can_be_fixed()
     {
         await using var page = await console.OpenAsync("query");
@@ -186,7 +277,7 @@ public sealed class QueryPageTests(ConsoleInBrowser console)
     private static ILocator Statement(ConsolePage page) => page.Page.Locator("#statement");
 
     /// <summary>Opens the query page, and creates the keyspace with a table <c>t</c> and some rows.</summary>
-    private static async Task<ConsolePage> OpenAsync(ConsoleInBrowser console, string keyspace, int width = ConsoleInBrowser.LaptopWidth)
+    internal static async Task<ConsolePage> OpenAsync(ConsoleInBrowser console, string keyspace, int width = ConsoleInBrowser.LaptopWidth)
     {
         var page = await console.OpenAsync("query", width);
         await DoAsync(page, $"CREATE KEYSPACE IF NOT EXISTS {keyspace} WITH replication = {{'class': 'SimpleStrategy', 'replication_factor': 3}}");
@@ -206,7 +297,7 @@ public sealed class QueryPageTests(ConsoleInBrowser console)
     }
 
     /// <summary>Enters a statement and runs it by keyboard.</summary>
-    private static async Task RunAsync(ConsolePage page, string statement)
+    internal static async Task RunAsync(ConsolePage page, string statement)
     {
         await Statement(page).FillAsync(statement);
         await Expect(page.Page.Locator(".drawn")).ToHaveTextAsync(statement);

@@ -1,5 +1,6 @@
 using AngleSharp.Dom;
 using Bunit;
+using Coterie.WebConsole.Components;
 using Microsoft.AspNetCore.Components.Web;
 
 namespace Coterie.WebConsole.Tests;
@@ -13,6 +14,10 @@ internal static class UserEvents
     public static void Click(this IElement element) => Dispatch(element, () => EventHandlerDispatchExtensions.Click(element));
 
     public static void Submit(this IElement element) => Dispatch(element, () => EventHandlerDispatchExtensions.Submit(element));
+
+    /// <summary>Submits a form that sends its fields' values along.</summary>
+    public static void SubmitFields(this IElement form, params (string Id, string Value)[] fields) =>
+        Dispatch(form, () => form.TriggerEvent("onformsubmit", new FormSubmitEventArgs { Fields = fields.ToDictionary() }));
 
     public static void Input(this IElement element, string value) => Dispatch(element, () => EventHandlerDispatchExtensions.Input(element, value));
 

@@ -45,7 +45,10 @@ internal sealed class ApiCall(ApiOperation operation)
             Body is null ? null : $"-H 'Content-Type: application/json' --data-raw {Quoted(Body)}",
         ];
         var line = string.Join(' ', words.OfType<string>());
-        return needsToken ? $"token=$(curl -s {Quoted(origin + "/")} | grep -o '{PageToken.MetaName}\" content=\"[^\"]*' | cut -d'\"' -f3)\n{line}" : line;
+
+        // Not the root, which a node's own console redirects.
+        var token = $"curl -s {Quoted(origin + "/query")} | grep -o '{PageToken.MetaName}\" content=\"[^\"]*' | cut -d'\"' -f3";
+        return needsToken ? $"token=$({token})\n{line}" : line;
     }
 
     private static string Quoted(string text) => $"'{text.Replace("'", @"'\''", StringComparison.Ordinal)}'";

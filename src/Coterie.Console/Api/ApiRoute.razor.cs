@@ -1,3 +1,4 @@
+using Coterie.WebConsole.Components;
 using Coterie.WebConsole.Http;
 using Microsoft.AspNetCore.Components;
 using Microsoft.AspNetCore.WebUtilities;
@@ -16,6 +17,12 @@ public sealed partial class ApiRoute
     private string _status = "";
     private bool _asking;
 
+    /// <summary>The request that the status and the answer belong to; null before the first.</summary>
+    private (string Address, string? Body)? _sent;
+
+    /// <summary>Whether the last try was refused for a missing value.</summary>
+    private bool _wasIncomplete;
+
     [Parameter, EditorRequired]
     public required string OperationId { get; set; }
 
@@ -28,30 +35,49 @@ public sealed partial class ApiRoute
     private static string Help(ApiParameter parameter) =>
         $"{(parameter.IsRequired ? "Required. " : "")}{parameter.Description}.{(parameter.Example is { } example ? $" Example: {example}" : "")}";
 
-    private void Toggle() => (_call, _status) = (_call is null ? new ApiCall(Operation) : null, "");
+    private string FieldOf(ApiParameter parameter) => $"{Id}-{parameter.Name}";
 
-    private async Task TryAsync()
+    private string StatusOf(ApiCall call) =>
+        _wasIncomplete && call.Missing is { Count: > 0 } missing ? $"Fill in {string.Join(", ", missing)} first."
+        : _asking ? "Waiting for the answer…"
+        : _sent is not { } sent ? ""
+        : sent == (call.Address, call.Body) ? _status
+        : $"Before your change: {_status}";
+
+    private void Toggle() => (_call, _sent, _wasIncomplete) = (_call is null ? new ApiCall(Operation) : null, null, false);
+
+    private async Task TryAsync(FormSubmitEventArgs form)
     {
         if (_asking || _call is not { } call)
         {
             return;
         }
 
-        if (call.Missing is { Count: > 0 } missing)
+        foreach (var parameter in Operation.Parameters)
         {
-            _status = $"Fill in {string.Join(", ", missing)} first.";
+            call.Values[parameter.Name] = form.ValueOf(FieldOf(parameter));
+        }
+
+        call.Body = Operation.Body is null ? null : form.ValueOf($"{Id}-body");
+        _wasIncomplete = call.Missing.Count > 0;
+        if (_wasIncomplete)
+        {
             return;
         }
 
-        (_asking, _status) = (true, "Waiting for the answer…");
+        var (address, body) = (call.Address, call.Body);
+        (_asking, _sent) = (true, (address, body));
         try
         {
             // Loaded on demand, since no other page needs the script.
             await Script.InvokeVoidAsync("import", $"./{EmbeddedAssets.Address("api.js")}");
 
             // Without a cancellation token the call would end after a minute, and a repair can take longer.
-            var status = await Script.InvokeAsync<int>("coterieApi.send", CancellationToken.None, $"{Id}-answer", Operation.Method, call.Address, call.Body, Operation.Writes);
-            _status = call != _call ? "" : status == 0 ? "The console did not answer." : $"{status} {ReasonPhrases.GetReasonPhrase(status)}";
+            var status = await Script.InvokeAsync<int>(
+                "coterieApi.send", CancellationToken.None, $"{Id}-answer", Operation.Method, address, body, Operation.Writes);
+            _status = status != 0 ? $"{status} {ReasonPhrases.GetReasonPhrase(status)}"
+                : Operation.Writes ? "The console did not answer. The request may or may not have run."
+                : "The console did not answer.";
         }
         catch (Exception e) when (e is JSException or JSDisconnectedException)
         {

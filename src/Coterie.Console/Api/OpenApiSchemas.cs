@@ -1,3 +1,4 @@
+using System.Reflection;
 using System.Text.Json.Nodes;
 using System.Text.Json.Schema;
 using System.Text.Json.Serialization.Metadata;
@@ -113,6 +114,11 @@ internal static class OpenApiSchemas
                 forms.Add(Null());
             }
 
+            if (context.PropertyInfo?.AttributeProvider is PropertyInfo property)
+            {
+                AllowNullTexts(schema, new NullabilityInfoContext().Create(property));
+            }
+
             return schema;
         }
 
@@ -128,6 +134,20 @@ internal static class OpenApiSchemas
         }
 
         return mayBeNull ? new JsonObject { ["anyOf"] = new JsonArray(type, Null()) } : type;
+    }
+
+    /// <summary>Adds null to the texts of a list that can have it, at any depth. The exporter does not see that.</summary>
+    private static void AllowNullTexts(JsonNode schema, NullabilityInfo list)
+    {
+        if (list.GenericTypeArguments is [var item] && schema is JsonObject && schema["items"] is JsonObject items)
+        {
+            if (item.Type == typeof(string) && item.ReadState == NullabilityState.Nullable)
+            {
+                items["type"] = new JsonArray("string", "null");
+            }
+
+            AllowNullTexts(items, item);
+        }
     }
 
     private static JsonObject Null() => new() { ["type"] = "null" };

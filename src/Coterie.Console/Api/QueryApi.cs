@@ -72,7 +72,8 @@ internal static class QueryApi
     private static JsonObject DescribeBody()
     {
         var body = OpenApiParts.Answer(
-            $"The statement has at most {QueryLimits.StatementLengthMax} characters. The rest is optional: consistency, pageSize, and the pagingState of the previous page",
+            $"The statement has at most {QueryLimits.StatementLengthMax} characters. The rest is optional: consistency, "
+            + "maxStaleness (the age that a read accepts, such as 2min), pageSize, and the pagingState of the previous page",
             QueryJson.Default.QueryRequest);
         body["content"]!["application/json"]!["example"] = new JsonObject { ["statement"] = "SELECT cluster_name, release_version FROM system.local", ["consistency"] = "ONE" };
         return body;

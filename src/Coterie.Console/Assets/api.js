@@ -35,10 +35,13 @@
         const response = await fetch(address, { method, headers, body });
         const raw = await response.text();
         const text = response.headers.get("Content-Type")?.includes("json") ? indented(raw) : raw;
-        place.textContent = text.length > shownMax ? `${text.slice(0, shownMax)}\n… The answer continues. The curl line gets all of it.` : text;
+        const start = text.slice(0, shownMax).replace(/\p{Surrogate}$/u, "");
+        place.textContent = start === text ? text : `${start}\n… The answer continues. The curl line gets all of it.`;
         return response.status;
       } catch {
         return 0;
+      } finally {
+        await globalThis.coterieConnection.whenUp();
       }
     },
   };

@@ -1,12 +1,54 @@
-// What the editor needs of the browser: where the caret is, keys that choose a suggestion instead of moving it, and a limit that is said.
+// What the editor needs of the browser: the caret, keys that run or choose a suggestion, a memory, and a limit that is said.
 (() => {
+  // The tab remembers the form, so that it outlasts another page, a reload and a restart of the console.
+  const keep = (field) => {
+    try {
+      sessionStorage.setItem(`query-${field.id}`, field.value);
+    } catch {
+      // Without storage, the text lasts as long as the page.
+    }
+  };
+
+  const kept = (field) => {
+    try {
+      return sessionStorage.getItem(`query-${field.id}`);
+    } catch {
+      return null;
+    }
+  };
+
+  let restored = null;
+  const restore = () => {
+    const form = document.getElementById("ask");
+    if (form && form !== restored) {
+      restored = form;
+      for (const field of form.querySelectorAll("input, select, textarea")) {
+        if (kept(field) !== null) {
+          field.value = kept(field);
+          field.dispatchEvent(new Event("input", { bubbles: true }));
+        }
+      }
+    }
+  };
+
+  restore();
+  new MutationObserver(restore).observe(document.body, { subtree: true, childList: true });
+  document.addEventListener("input", ({ target }) => target.closest("#ask") && keep(target));
+
   globalThis.coterieQuery = {
     caret: (id) => document.getElementById(id)?.selectionStart ?? 0,
-    write: (id, text, caret) => {
+
+    // Replaces the text, unless the user has changed it since the server saw it.
+    write: (id, seen, text, caret) => {
       const area = document.getElementById(id);
-      area.value = text;
-      area.focus();
-      area.setSelectionRange(caret, caret);
+      if (area?.value === seen) {
+        area.value = text;
+        area.focus();
+        area.setSelectionRange(caret, caret);
+        keep(area);
+      } else {
+        area?.dispatchEvent(new Event("input", { bubbles: true }));
+      }
     },
   };
 
@@ -23,6 +65,10 @@
     if (runs || suggests || moves || takes) {
       event.preventDefault();
     }
+
+    if (runs && !event.repeat) {
+      area.form.requestSubmit();
+    }
   });
 
   // The suggestions are one line, which may be wider than the editor: the chosen one is kept in sight.
@@ -32,7 +78,8 @@
     }
   }).observe(document.body, { subtree: true, attributeFilter: ["aria-activedescendant"] });
 
-  // Refused whole, before it is anywhere: a part of a statement is another statement.
+  // Too long a text is refused whole, since a part of a statement is another statement.
+  // The text that it was meant to replace does not run until it has been edited.
   document.addEventListener("beforeinput", (event) => {
     const area = event.target.closest?.("textarea[data-limit]");
     if (!area) {
@@ -42,7 +89,9 @@
     const inserted = event.data ?? event.dataTransfer?.getData("text/plain") ?? "";
     const stays = area.value.length - (area.selectionEnd - area.selectionStart);
     const tooLong = stays + inserted.length > area.maxLength;
-    document.getElementById(area.dataset.limit).hidden = !tooLong;
+    const refusal = document.getElementById(area.dataset.limit);
+    refusal.hidden = !tooLong;
+    area.setCustomValidity(tooLong ? refusal.textContent.trim() : "");
     if (tooLong) {
       event.preventDefault();
     }

@@ -1,4 +1,6 @@
+using System.Globalization;
 using Coterie.Tools.Editing;
+using Coterie.WebConsole.Components;
 using Coterie.WebConsole.Query;
 using Microsoft.AspNetCore.Components;
 using Microsoft.AspNetCore.Components.Web;
@@ -17,11 +19,17 @@ public sealed partial class QueryPage
     /// <summary>The editor's initial text. The server never updates the editor, since echoing the input back would overwrite newer typing.</summary>
     private const string FirstStatement = "SELECT * FROM system.local";
 
+    private const int AgeLengthMax = 20;
+
+    /// <summary>The editor's text as last reported, for highlighting and suggestions. What runs is the text in the submitted form.</summary>
     private string _statement = FirstStatement;
-    private string _level = "QUORUM";
-    private int _pageSize = QueryLimits.PageSizeDefault;
     private bool _busy;
-    private int _page;
+
+    /// <summary>Whether another statement was submitted while <see cref="_asked"/> was running.</summary>
+    private bool _wasTurnedAway;
+
+    /// <summary>The paging state that each page starts from, up to the one that is shown. The first page has none.</summary>
+    private string?[] _pages = [];
     private QueryRequest? _asked;
     private QueryAnswer? _answer;
     private QueryProblem? _problem;
@@ -49,29 +57,46 @@ public sealed partial class QueryPage
 
     private (string Line, string Mark)? Place(QueryProblem problem) => _asked is { } asked ? PlaceIn(asked.Statement, problem) : null;
 
-    private Task RunAsync() => AskAsync(new QueryRequest(_statement, _level, _pageSize), 1);
+    private async Task RunAsync(FormSubmitEventArgs form)
+    {
+        var request = new QueryRequest(
+            form.ValueOf("statement"),
+            form.ValueOf("level"),
+            int.TryParse(form.ValueOf("page-size"), CultureInfo.InvariantCulture, out var size) ? size : null,
+            MaxStaleness: form.ValueOf("age").Trim() is { Length: > 0 } age ? age : null);
+        _wasTurnedAway = _busy && request != _asked;
+        if (!_busy)
+        {
+            (_asked, _answer) = (request, null);
+            await AskAsync(request, [null]);
+        }
+    }
 
-    private Task NextAsync() => _asked is { } asked && _answer?.PagingState is { } state ? AskAsync(asked with { PagingState = state }, _page + 1) : Task.CompletedTask;
+    private Task PreviousAsync() => _asked is { } asked && _answer is not null && _pages.Length > 1
+        ? AskAsync(asked, _pages[..^1])
+        : Task.CompletedTask;
 
-    private async Task AskAsync(QueryRequest request, int page)
+    private Task NextAsync() =>
+        _asked is { } asked && _answer?.PagingState is { } state ? AskAsync(asked, [.. _pages, state]) : Task.CompletedTask;
+
+    /// <summary>Reads the last of the pages.</summary>
+    private async Task AskAsync(QueryRequest request, string?[] pages)
     {
         if (_busy)
         {
             return;
         }
 
-        _busy = true;
+        (_busy, _problem) = (true, null);
         Close();
         StateHasChanged();
         try
         {
-            var outcome = await Queries.AskAsync(request, _leaving.Token);
-            _asked = request with { PagingState = null };
+            var outcome = await Queries.AskAsync(request with { PagingState = pages[^1] }, _leaving.Token);
             _problem = outcome.Problem;
-            if (outcome.Answer is not null || page == 1)
+            if (outcome.Answer is not null)
             {
-                _answer = outcome.Answer;
-                _page = page;
+                (_answer, _pages) = (outcome.Answer, pages);
             }
 
             // The statement may have changed the schema.
@@ -98,9 +123,11 @@ public sealed partial class QueryPage
         switch (key.Key)
         {
             case "Enter" when key.CtrlKey || key.MetaKey:
-                await RunAsync();
+                // The browser submits the form.
                 break;
             case " " when key.CtrlKey:
+                // Another client may have changed the schema.
+                _schema = null;
                 await SuggestAsync(asked: true);
                 break;
             case "ArrowDown" when _suggestions.Count > 0:
@@ -159,14 +186,14 @@ public sealed partial class QueryPage
 
     private async Task AcceptAsync(int index)
     {
-        var text = _suggestions[index].Text;
+        var (seen, text) = (_statement, _suggestions[index].Text);
         var start = Completion.WordStart(_statement, _caret);
         _statement = $"{_statement[..start]}{text}{_statement[Math.Min(_caret, _statement.Length)..]}";
         _caret = start + text.Length;
         Close();
         try
         {
-            await Browser.InvokeVoidAsync("coterieQuery.write", _leaving.Token, "statement", _statement, _caret);
+            await Browser.InvokeVoidAsync("coterieQuery.write", _leaving.Token, "statement", seen, _statement, _caret);
         }
         catch (JSDisconnectedException)
         {

@@ -1,8 +1,10 @@
 using System.Globalization;
 using System.Net;
+using System.Text;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using Coterie.Clients.Cql;
+using Coterie.Host.Configuration;
 using Coterie.Model;
 using Coterie.Model.Consistency;
 using Coterie.Protocol;
@@ -28,6 +30,9 @@ internal sealed partial class ClusterQueries(ConsoleCluster cluster, FirstNode f
         { PageSize: < 1 or > QueryLimits.PageSizeMax } => $"a page must have from 1 to {QueryLimits.PageSizeMax} rows, not {request.PageSize}",
         { Consistency: { } level } when !ConsistencyLevelNames.TryParse(level, out _) => $"there is no such consistency level; use one of {ConsistencyLevelNames.All}",
         { PagingState: { } state } when state.Length > QueryLimits.PagingStateLengthMax || !Base64IsValid(state) => "the paging state did not come from an earlier page",
+        { MaxStaleness: not null } when AgeOf(request) is null =>
+            $"the accepted age must be a duration such as 2min, in {Duration.UnitsText}, "
+            + $"and at most {Duration.Format(QueryLimits.StalenessMax)}",
         _ when string.IsNullOrWhiteSpace(request.Statement) => "there is no statement",
         _ => null,
     };
@@ -56,14 +61,25 @@ internal sealed partial class ClusterQueries(ConsoleCluster cluster, FirstNode f
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            first.Skip();
-            return Failed("NodeLost", $"No answer within {QueryLimits.MaxWait.TotalSeconds} s. The statement may or may not have run. The next request goes to another node.");
+            return Lost($"No answer within {QueryLimits.MaxWait.TotalSeconds} s.");
         }
     }
 
     private static bool Base64IsValid(string text) => System.Buffers.Text.Base64.IsValid(text);
 
     private static QueryOutcome Failed(string code, string message) => new(null, new QueryProblem(code, message));
+
+    /// <returns>Null if the request names no age, or an invalid one.</returns>
+    private static TimeSpan? AgeOf(QueryRequest request) =>
+        request.MaxStaleness is { } text && Duration.TryParse(text, out var age) && age <= QueryLimits.StalenessMax ? age : null;
+
+    /// <summary>Gives up on the node that has the request, and moves on to the next one.</summary>
+    private QueryOutcome Lost(string how)
+    {
+        first.Skip();
+        var next = cluster.Nodes.Count > 1 ? " The next request goes to another node." : "";
+        return Failed("NodeLost", $"{how} The statement may or may not have run.{next}");
+    }
 
     private async Task<QueryOutcome> AskFirstAliveAsync(QueryRequest request, CancellationToken cancellationToken)
     {
@@ -123,7 +139,12 @@ internal sealed partial class ClusterQueries(ConsoleCluster cluster, FirstNode f
         var started = time.GetTimestamp();
         try
         {
-            var parameters = new RequestParameters(level) { PageSize = request.PageSize ?? QueryLimits.PageSizeDefault, PagingState = state, Payload = new(0, WantsReport: true) };
+            var parameters = new RequestParameters(level)
+            {
+                PageSize = request.PageSize ?? QueryLimits.PageSizeDefault,
+                PagingState = state,
+                Payload = new(0, WantsReport: true) { MaxStaleness = AgeOf(request) },
+            };
             var result = await connection.QueryAsync(request.Statement, parameters, cancellationToken);
             return new QueryOutcome(Answer(node, time.GetElapsedTime(started).TotalMilliseconds, result), null);
         }
@@ -144,8 +165,7 @@ internal sealed partial class ClusterQueries(ConsoleCluster cluster, FirstNode f
         }
         catch (IOException e)
         {
-            first.Skip();
-            return Failed("NodeLost", $"{cluster.NameOf(node)} was lost during the request ({e.Message}). The statement may or may not have run. The next request goes to another node.");
+            return Lost($"{cluster.NameOf(node)} was lost during the request ({e.Message}).");
         }
     }
 
@@ -154,7 +174,7 @@ internal sealed partial class ClusterQueries(ConsoleCluster cluster, FirstNode f
     private static QueryAnswer Answer(string node, double milliseconds, CqlResult result)
     {
         var columns = result.Columns?.Select(static column => new QueryColumn(column.Name, TypeName(column.Type), ValueText.IsNumeric(column.Type))).ToList();
-        var rows = result.Rows.Select(row => (IReadOnlyList<string>)[.. row.Select((value, i) => ValueText.Format(result.Columns![i].Type, value))]).ToList();
+        var rows = result.Rows.Select(row => row.Select((value, i) => TextOf(result.Columns![i].Type, value)).ToList()).ToList();
         IReadOnlyList<string> warnings = result.Keyspace is null
             ? result.Warnings
             : [.. result.Warnings, "USE has no effect here, because each request opens a new connection. Write keyspace.table instead."];
@@ -167,6 +187,10 @@ internal sealed partial class ClusterQueries(ConsoleCluster cluster, FirstNode f
             warnings,
             result.Report is { } vote ? JsonSerializer.Deserialize(vote.Span, NodeVoteJson.Default.QueryVote) : null);
     }
+
+    private static string? TextOf(WireType type, ReadOnlyMemory<byte>? value) => value is not { } bytes ? null
+        : type.Id is WireTypeId.Ascii or WireTypeId.Varchar ? Encoding.UTF8.GetString(bytes.Span)
+        : ValueText.Format(type, value);
 
     private static string TypeName(WireType type) => type.Id switch
     {

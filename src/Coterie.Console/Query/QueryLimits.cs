@@ -1,6 +1,6 @@
 namespace Coterie.WebConsole.Query;
 
-/// <summary>Limits of one query. An escaped statement must also fit into one message of the page's Blazor connection.</summary>
+/// <summary>Limits of one query.</summary>
 internal static class QueryLimits
 {
     public const int StatementLengthMax = 16_384;
@@ -8,6 +8,9 @@ internal static class QueryLimits
     public const int PageSizeMax = 1_000;
     public const int PagingStateLengthMax = 8_192;
     public const int CellLengthShown = 500;
+
+    /// <summary>The greatest age that a read can accept. The protocol carries it as an int of milliseconds.</summary>
+    public static TimeSpan StalenessMax { get; } = TimeSpan.FromDays(24);
 
     public static TimeSpan MaxWait { get; } = TimeSpan.FromSeconds(15);
 

@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Coterie.Protocol;
 
 namespace Coterie.WebConsole.Query;
 
@@ -6,29 +7,38 @@ namespace Coterie.WebConsole.Query;
 /// <param name="Consistency">A CQL consistency level; QUORUM by default.</param>
 /// <param name="PageSize">The maximum number of rows per page; 100 by default.</param>
 /// <param name="PagingState">The paging state returned with the previous page.</param>
-public sealed record QueryRequest(string Statement, string? Consistency = null, int? PageSize = null, string? PagingState = null);
+/// <param name="MaxStaleness">The age that a read accepts, such as <c>2min</c>; none by default.</param>
+public sealed record QueryRequest(
+    string Statement, string? Consistency = null, int? PageSize = null, string? PagingState = null, string? MaxStaleness = null);
 
 /// <summary>A column of the answer and its CQL type.</summary>
 public sealed record QueryColumn(string Name, string Type, bool IsNumeric);
 
 /// <param name="Node">The coordinator's address.</param>
 /// <param name="Columns">Null if the result is not a row set.</param>
-/// <param name="Rows">Each value as a CQL literal.</param>
+/// <param name="Values">The rows. A text is as it is stored, a missing value is null, and any other is a CQL literal.</param>
 /// <param name="PagingState">The state with which to request the next page; null on the last page.</param>
 /// <param name="Vote">The replica report; null if no replicas took part, as for the schema tables.</param>
 public sealed record QueryAnswer(
     string Node,
     double Milliseconds,
     IReadOnlyList<QueryColumn>? Columns,
-    IReadOnlyList<IReadOnlyList<string>> Rows,
+    [property: JsonPropertyName("rows")] IReadOnlyList<IReadOnlyList<string?>> Values,
     string? PagingState,
     IReadOnlyList<string> Warnings,
-    QueryVote? Vote);
+    QueryVote? Vote)
+{
+    /// <summary>The rows as the shell prints them: control characters are escaped, and a missing value is the word null.</summary>
+    [JsonIgnore]
+    public IReadOnlyList<IReadOnlyList<string>> Rows =>
+        [.. Values.Select(static row => row.Select(static value => ValueText.Escape(value ?? "null")).ToList())];
+}
 
 /// <summary>The replica report: which replicas replied to a request, when, and how current they were.</summary>
 /// <param name="Required">The number of replies that the consistency level required for each part.</param>
 /// <param name="Parts">The number of sub-requests that the report sums up: partitions of a batch or of IN, or ranges of a scan.</param>
-public sealed record QueryVote(int Required, IReadOnlyList<ReplicaVote> Replicas, int Parts = 1);
+/// <param name="StalenessMs">How stale the answer can be, if one replica gave it because the read accepts an age; otherwise null.</param>
+public sealed record QueryVote(int Required, IReadOnlyList<ReplicaVote> Replicas, int Parts = 1, long? StalenessMs = null);
 
 /// <param name="AnsweredAfterUs">The replica's latency in microseconds; null if the client was answered first.</param>
 /// <param name="Newest">The timestamp of the replica's newest write, in microseconds since 1970.</param>

@@ -43,12 +43,13 @@ public sealed class ApiPageTests : BunitContext
         Assert.Equal("curl 'http://localhost/api/schema/KEYSPACE/TABLE'", page.Find("#route-table-curl").TextContent);
 
         page.Find("#route-table-keyspace").Input("shop");
-        page.Find("#route-table form").Submit();
+        page.Find("#route-table form").SubmitFields(("route-table-keyspace", "shop"));
         Assert.Equal("Fill in table first.", page.Find(".route-status").TextContent);
         Assert.Empty(JSInterop.Invocations);
 
         page.Find("#route-table-table").Input("a/b'?");
-        page.Find("#route-table form").Submit();
+        Assert.Empty(page.Find(".route-status").TextContent);
+        page.Find("#route-table form").SubmitFields(("route-table-keyspace", "shop"), ("route-table-table", "a/b'?"));
         Assert.Equal("curl 'http://localhost/api/schema/shop/a%2Fb%27%3F'", page.Find("#route-table-curl").TextContent);
         Assert.Equal(["route-table-answer", "GET", "/api/schema/shop/a%2Fb%27%3F", null, false], Assert.Single(JSInterop.Invocations["coterieApi.send"]).Arguments);
         page.WaitForAssertion(() => Assert.Equal("404 Not Found", page.Find(".route-status").TextContent));
@@ -63,7 +64,7 @@ public sealed class ApiPageTests : BunitContext
 
         Assert.Equal(
             $"""
-            token=$(curl -s 'http://here/' | grep -o 'coterie-token" content="[^"]*' | cut -d'"' -f3)
+            token=$(curl -s 'http://here/query' | grep -o 'coterie-token" content="[^"]*' | cut -d'"' -f3)
             curl -X POST -H "X-Coterie-Token: $token" {Request}
             """,
             call.Curl("http://here", role: null));

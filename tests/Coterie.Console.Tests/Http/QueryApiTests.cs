@@ -32,6 +32,9 @@ public sealed class QueryApiTests : IAsyncLifetime
     [InlineData("{\"statement\":\"SELECT\",\"pageSize\":0}", "a page must have from 1 to 1000 rows, not 0")]
     [InlineData("{\"statement\":\"SELECT\",\"consistency\":\"MOST\"}", "there is no such consistency level; use one of ")]
     [InlineData("{\"statement\":\"SELECT\",\"pagingState\":\"*\"}", "the paging state did not come from an earlier page")]
+    [InlineData("{\"statement\":\"SELECT\",\"maxStaleness\":\"120\"}", "the accepted age must be a duration such as 2min")]
+    [InlineData("{\"statement\":\"SELECT\",\"maxStaleness\":\"-1s\"}", "the accepted age must be a duration such as 2min")]
+    [InlineData("{\"statement\":\"SELECT\",\"maxStaleness\":\"25d\"}", "the accepted age must be a duration such as 2min")]
     public async Task An_invalid_request_is_refused_with_a_reason(string body, string reason)
     {
         var (status, answer) = await PostAsync(body, await _console.TokenAsync("/query"));
@@ -46,8 +49,15 @@ public sealed class QueryApiTests : IAsyncLifetime
         var (status, answer) = await PostAsync(JsonSerializer.Serialize(new { statement = new string('x', 20_000) }), token);
         Assert.Equal((HttpStatusCode.BadRequest, "the statement is 20,000 characters long; the limit is 16,384"), (status, (string)answer["message"]!));
 
-        (status, answer) = await PostAsync(JsonSerializer.Serialize(new { statement = new string('x', 100_000) }), token);
+        (status, answer) = await PostAsync(JsonSerializer.Serialize(new { statement = new string('x', 300_000) }), token);
         Assert.Equal((HttpStatusCode.RequestEntityTooLarge, "Refused"), (status, (string)answer["code"]!));
+    }
+
+    [Fact]
+    public async Task The_longest_statement_is_taken_even_if_each_character_is_escaped()
+    {
+        var body = JsonSerializer.Serialize(new { statement = new string('あ', 16_384) });
+        Assert.Equal("NodeLost", (string)(await PostAsync(body, await _console.TokenAsync("/query"))).Answer["code"]!);
     }
 
     [Fact]

@@ -37,6 +37,14 @@ public sealed class ClusterQueriesTests
     }
 
     [Fact]
+    public async Task A_console_with_one_node_promises_no_other()
+    {
+        await using var dying = new FakeCqlNode(result: null);
+        var outcome = await Over(dying.Place).AskAsync(Request, Cancel);
+        Assert.EndsWith("The statement may or may not have run.", outcome.Problem?.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task An_unreadable_response_does_not_mark_the_node_as_lost()
     {
         await using var node = new FakeCqlNode(RowsOf(Tuple));

@@ -51,6 +51,17 @@ public sealed partial class QueryOfClusterTests : IAsyncLifetime
         while (page["pagingState"] is not null);
         Assert.Equal(["0=v0", "1=v1", "2=v2", "3=v3", "4=v4"], seen);
 
+        await AskAsync("INSERT INTO shop.cart (p, id) VALUES (2, 0)");
+        await AskAsync("INSERT INTO shop.cart (p, id, v) VALUES (2, 1, 'null')");
+        await AskAsync("INSERT INTO shop.cart (p, id, v) VALUES (2, 2, 'a\nb')");
+        var texts = await AskAsync("SELECT v FROM shop.cart WHERE p = 2");
+        Assert.Equal([null, "null", "a\nb"], texts["rows"]!.AsArray().Select(static row => (string?)row![0]));
+        Assert.Null(texts["vote"]!["stalenessMs"]);
+
+        var aged = new { statement = "SELECT v FROM shop.cart WHERE p = 2", consistency = "ONE", maxStaleness = "2min" };
+        using var alone = await _client.PostAsJsonAsync(Address("/api/query"), aged, Cancel);
+        Assert.Equal(0, (long?)JsonNode.Parse(await alone.Content.ReadAsStringAsync(Cancel))!["vote"]!["stalenessMs"]);
+
         var dead = await DieAsync(0);
         var after = await AskAsync("SELECT v FROM shop.cart WHERE p = 1 AND id = 3");
         Assert.Equal("v3", (string)after["rows"]![0]![0]!);

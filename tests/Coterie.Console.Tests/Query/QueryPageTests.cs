@@ -6,6 +6,7 @@ using Coterie.WebConsole.Pages;
 using Coterie.WebConsole.Query;
 using Microsoft.AspNetCore.Components.Web;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Coterie.WebConsole.Tests.Query;
 
@@ -31,7 +32,7 @@ public sealed class QueryPageTests : BunitContext
         var page = Render<QueryPage>();
         for (var i = 0; i < 2; i++)
         {
-            page.Find("#run").Click();
+            Run(page, "SELECT 1");
             page.WaitForAssertion(() => Assert.StartsWith("NodeLost No node answers: 127.0.0.1:", page.Find("#problem").TextContent.Trim(), StringComparison.Ordinal));
             page.WaitForAssertion(() => Assert.Equal("Run", page.Find("#run").TextContent));
         }
@@ -139,19 +140,78 @@ public sealed class QueryPageTests : BunitContext
         var vote = new QueryVote(2, [.. new[] { "127.0.0.2:9042", "127.0.0.9:9042", null }.Select(static address => new ReplicaVote("id", address, true, "data", 1, null, false, false))]);
 
         var picture = Render<VotePicture>(parameters => parameters.Add(static one => one.Vote, vote));
-        var table = Render<ResultTable>(parameters => parameters.Add(static one => one.Answer, new QueryAnswer("127.0.0.1:9042", 1, null, [], null, [], null)));
+        var table = Table(new QueryAnswer("127.0.0.1:9042", 1, null, [], null, [], null));
 
         Assert.Equal(["node2", "127.0.0.9:9042", "id"], picture.FindAll(".who b").Select(static name => name.TextContent));
         Assert.StartsWith("node1 answered in ", table.Find("p").TextContent, StringComparison.Ordinal);
     }
 
     [Fact]
-    public void Values_are_text_and_long_ones_are_cut()
+    public void Values_are_text_and_long_ones_are_cut_until_they_are_asked_for()
     {
-        var answer = new QueryAnswer("n", 1, [new QueryColumn("v", "text", false)], [["<b>x</b>"], [new string('y', 600)]], "AAAA", [], null);
-        var table = Render<ResultTable>(parameters => parameters.Add(static one => one.Answer, answer).Add(static one => one.Page, 1));
+        var table = Table(AnswerOf("<b>x</b>", new string('y', 600), "bell\a"));
         Assert.Empty(table.FindAll("td b"));
-        Assert.EndsWith("y… (600 characters)", table.FindAll("td")[1].TextContent, StringComparison.Ordinal);
+        Assert.Equal(["<b>x</b>", $"{new string('y', 500)}…", "bell\\x07"], table.FindAll(".value").Select(static one => one.TextContent));
         Assert.NotNull(table.Find("#next-page"));
+
+        Assert.Equal("Show all 600 characters", table.Find("td button").TextContent);
+        table.Find("td button").Click();
+        Assert.Equal(new string('y', 600), table.FindAll(".value")[1].TextContent);
+
+        table.Render(parameters => parameters.Add(static one => one.Answer, AnswerOf("", new string('z', 600))));
+        Assert.EndsWith("z…", table.FindAll(".value")[1].TextContent, StringComparison.Ordinal);
     }
+
+    [Theory]
+    [InlineData(null, 1, 1L, null)]
+    [InlineData("2min", 2, null, "This was an ordinary read at QUORUM. Its node could not answer alone within the accepted age of 2min.")]
+    [InlineData("2min", 1, 30_001L, "One replica answered alone, within the accepted age of 2min. "
+        + "The answer has every write that a read at QUORUM was certain to see 31 seconds ago.")]
+    [InlineData("2min", 2, 1_000L, "One replica answered alone for some of the partitions, within the accepted age of 2min. "
+        + "The answer has every write that a read at QUORUM was certain to see 1 second ago.")]
+    public void A_read_that_accepts_an_age_says_which_way_it_took(string? age, int asked, long? stalenessMs, string? way)
+    {
+        var replicas = Enumerable.Repeat(new ReplicaVote("1", null, true, "data", 1, null, false, false), asked);
+        var answer = AnswerOf("v") with { Vote = new QueryVote(asked, [.. replicas], StalenessMs: stalenessMs) };
+        var request = new QueryRequest("SELECT", "QUORUM", MaxStaleness: age);
+        Assert.Equal(way, ReadWaySentence.Of(request, answer));
+        Assert.Null(ReadWaySentence.Of(request, answer with { Columns = null }));
+    }
+
+    [Fact]
+    public void A_leader_that_answers_alone_is_not_said_to_have_stored_a_hint()
+    {
+        var vote = new QueryVote(2, [new ReplicaVote("1", null, true, "write", 1, null, false, false, Leads: true)]);
+        var picture = Render<VotePicture>(parameters => parameters.Add(static one => one.Vote, vote));
+        Assert.EndsWith("1 arrived. The leader answered for its majority.", picture.Find("p").TextContent, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_statement_that_is_submitted_while_another_runs_is_said_not_to_have_been_sent()
+    {
+        // The node never answers, and the clock stands still.
+        using var silent = new TcpListener(IPAddress.Loopback, 0);
+        silent.Start();
+        var address = (IPEndPoint)silent.LocalEndpoint;
+        Services.AddSingleton(new ConsoleCluster([new ConsoleNode("node1", address, address)]));
+        Services.AddSingleton<TimeProvider>(new FakeTimeProvider());
+        var page = Render<QueryPage>();
+
+        Run(page, "SELECT 1");
+        Run(page, "SELECT 1");
+        Assert.Empty(page.FindAll("#turned-away"));
+        Run(page, "SELECT 2");
+        Assert.Contains("was not sent", page.Find("#turned-away").TextContent, StringComparison.Ordinal);
+    }
+
+    private static void Run(IRenderedComponent<QueryPage> page, string statement) =>
+        page.Find("#ask").SubmitFields(("statement", statement), ("level", "ONE"));
+
+    private static QueryAnswer AnswerOf(params string[] values) =>
+        new("n", 1, [new QueryColumn("v", "text", false)], [.. values.Select(static value => new[] { value })], "AAAA", [], null);
+
+    private IRenderedComponent<ResultTable> Table(QueryAnswer answer) => Render<ResultTable>(parameters => parameters
+        .Add(static one => one.Request, new QueryRequest("SELECT", "ONE"))
+        .Add(static one => one.Answer, answer)
+        .Add(static one => one.Page, 1));
 }
