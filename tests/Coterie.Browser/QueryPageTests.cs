@@ -174,6 +174,7 @@ public sealed class QueryPageTests(ConsoleInBrowser console)
         await page.Page.GetByLabel("Accepted age").FillAsync("2min");
         await page.Page.Keyboard.PressAsync("Enter");
         await Expect(page.Page.Locator(".way")).ToContainTextAsync("One replica answered alone, within the accepted age of 2min.");
+        await Expect(page.Page.Locator(".vote")).ToContainTextAsync("asked no other");
         await Expect(page.Page.Locator(".result td")).ToHaveTextAsync("row 1");
         await PageChecks.AreRightAsync(page, "query-age-laptop-light");
 

@@ -17,10 +17,11 @@
 
   // Blazor's own handler gives up after some minutes, and at once if the console has restarted. A console that answers but does not take
   // the connection has forgotten this page or its login, so the page is loaded again.
-  const restore = async () => {
+  const restore = async (current) => {
     for (;;) {
       if (await consoleAnswers()) {
-        if (await Blazor.reconnect().catch(() => false)) {
+        await Blazor.reconnect().catch(() => false);
+        if (outage !== current) {
           return;
         }
 
@@ -39,7 +40,7 @@
       outage = Promise.withResolvers();
       notice.hidden = false;
       edited.add(document.activeElement);
-      restore();
+      restore(outage);
     }
   };
 
@@ -47,6 +48,9 @@
     outage?.resolve();
     outage = null;
     notice.hidden = true;
+
+    // Blazor also shows its error after a failed attempt to reconnect.
+    document.getElementById("blazor-error-ui").removeAttribute("style");
     for (const field of [...edited].filter((element) => element.matches(fields))) {
       field.dispatchEvent(new Event("input", { bubbles: true }));
       field.dispatchEvent(new Event("change", { bubbles: true }));

@@ -21,7 +21,7 @@ public sealed partial class QueryPage
 
     private const int AgeLengthMax = 20;
 
-    /// <summary>The editor's text as last reported, for highlighting and suggestions. What runs is the text in the submitted form.</summary>
+    /// <summary>The editor's text as last reported, for highlighting and suggestions. The submitted form's text is what runs.</summary>
     private string _statement = FirstStatement;
     private bool _busy;
 
