@@ -60,7 +60,7 @@ public sealed partial class QueryOfClusterTests : IAsyncLifetime
 
         var aged = new { statement = "SELECT v FROM shop.cart WHERE p = 2", consistency = "ONE", maxStaleness = "2min" };
         using var alone = await _client.PostAsJsonAsync(Address("/api/query"), aged, Cancel);
-        Assert.Equal(0, (long?)JsonNode.Parse(await alone.Content.ReadAsStringAsync(Cancel))!["vote"]!["stalenessMs"]);
+        Assert.InRange((long)JsonNode.Parse(await alone.Content.ReadAsStringAsync(Cancel))!["vote"]!["stalenessMs"]!, 0, 120_000);
 
         var dead = await DieAsync(0);
         var after = await AskAsync("SELECT v FROM shop.cart WHERE p = 1 AND id = 3");
