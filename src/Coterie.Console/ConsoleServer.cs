@@ -164,7 +164,7 @@ public sealed class ConsoleServer : IAsyncDisposable
                     nodes,
                     queries,
                     new ReplicaTrees(cluster, services.GetRequiredService<ReplicaStatuses>(), itself, time),
-                    new KeyLocator(cluster, new ClusterSchema(queries), queries, itself, time),
+                    new KeyLocator(cluster, new ClusterSchema(cluster, queries, time), queries, itself, time),
                     time);
             });
             builder.Services.AddSingleton<ILabService>(lab);

@@ -112,6 +112,14 @@ public sealed class QuorumPageTests(ConsoleInBrowser console)
     }
 
     [Fact]
+    public async Task A_link_may_write_its_parameters_in_capitals()
+    {
+        await using var page = await console.OpenAsync("?N=5&R=1&W=1");
+        await Expect(page.Page.Locator(".verdict .eyebrow")).ToHaveTextAsync("N = 5 · W = 1 · R = 1");
+        Assert.Empty(await page.Page.Locator(".hero + .alert").AllTextContentsAsync());
+    }
+
+    [Fact]
     public async Task Code_can_be_copied_and_the_address_too()
     {
         await using var page = await console.OpenAsync("?r=1");
@@ -122,5 +130,9 @@ public sealed class QuorumPageTests(ConsoleInBrowser console)
         await page.Page.Locator(".code .button").ClickAsync();
         await Expect(page.Page.Locator(".code .button")).ToHaveTextAsync("Copied");
         Assert.Contains("consistencies.one", await page.Page.EvaluateAsync<string>("navigator.clipboard.readText()"), StringComparison.Ordinal);
+
+        // The clipboard does not have the code of another setting.
+        await page.Page.Locator("#r-count").PressAsync("End");
+        await Expect(page.Page.Locator(".code .button")).ToHaveTextAsync("Copy");
     }
 }

@@ -51,6 +51,37 @@ public sealed class SchemaPageTests(ConsoleInBrowser console)
         await Expect(page.Page.Locator(".schema-table .code code")).ToHaveTextAsync(cql!);
     }
 
+    [Fact]
+    public async Task The_CQL_of_a_table_makes_its_types_its_index_and_its_comment_again()
+    {
+        const string Comment = "it's the first line\nand \\n is no third";
+        await using var page = await console.OpenAsync("schema");
+        await AskAsync(page, "CREATE KEYSPACE anew WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 3}");
+        await AskAsync(page, "CREATE TYPE anew.\"Zip\" (code int)");
+        await AskAsync(page, "CREATE TYPE anew.address (street text, zip frozen<\"Zip\">)");
+        await AskAsync(page, "CREATE TABLE anew.people (id int PRIMARY KEY, name text, homes list<frozen<address>>) "
+            + $"WITH comment = '{Comment.Replace("'", "''", StringComparison.Ordinal)}'");
+        await AskAsync(page, "CREATE INDEX by_name ON anew.people (name)");
+        var before = await DescribeAsync();
+        await page.GoAsync("schema?filter=anew.people");
+        await page.Page.Locator(".tables .opener").ClickAsync();
+        var table = await page.Page.Locator(".schema-table .code code").TextContentAsync();
+        var keyspace = await page.Page.Locator(".keyspace > .code code").TextContentAsync();
+        await PageChecks.AreRightAsync(page, "schema-types-laptop-light");
+
+        await AskAsync(page, "DROP KEYSPACE anew");
+        foreach (var statement in table!.Split("\n\n").Prepend(keyspace!))
+        {
+            await AskAsync(page, statement);
+        }
+
+        Assert.Equal(before, await DescribeAsync());
+        Assert.Contains(Comment.Replace("'", "''", StringComparison.Ordinal), table, StringComparison.Ordinal);
+
+        Task<string> DescribeAsync() =>
+            page.Page.EvaluateAsync<string>($"async text => JSON.stringify(JSON.parse(await ({Ask})(text)).rows)", "DESCRIBE anew");
+    }
+
     [Theory]
     [InlineData(ConsoleInBrowser.LaptopWidth, ColorScheme.Dark)]
     [InlineData(ConsoleInBrowser.PhoneWidth, ColorScheme.Light)]

@@ -208,6 +208,46 @@ public sealed class StoryTests(ConsoleInBrowser console)
     }
 
     [Fact]
+    public async Task A_pause_holds_the_picture_in_the_middle_of_a_step_and_play_goes_on_from_there()
+    {
+        using var directory = new TemporaryDirectory();
+        await using var page = await OpenFileAsync(directory, ConsoleInBrowser.LaptopWidth);
+        var (player, pause) = (page.Page.Locator("quorum-story"), page.Page.Locator("[data-do=pause]"));
+        await page.Page.Clock.InstallAsync(new() { TimeDate = DateTime.UnixEpoch });
+        await page.Page.Clock.PauseAtAsync(DateTime.UnixEpoch.AddDays(1));
+        await page.Page.EmulateMediaAsync(new() { ReducedMotion = ReducedMotion.NoPreference });
+        await PressAsync(page, Quorums);
+        while (await player.GetAttributeAsync("data-step") != "write")
+        {
+            await page.Page.Clock.RunForAsync(400);
+        }
+
+        await PressAsync(page, "Pause");
+        var held = await page.Page.Locator(".story-picture").InnerHTMLAsync();
+        await page.Page.Clock.RunForAsync(20_000);
+        Assert.Equal(held, await page.Page.Locator(".story-picture").InnerHTMLAsync());
+        await Expect(pause).ToHaveAccessibleNameAsync("Play");
+        await Expect(pause).ToBeFocusedAsync();
+
+        await page.Page.Keyboard.PressAsync("Space");
+        await page.Page.Clock.RunForAsync(500);
+        Assert.Equal("write", await player.GetAttributeAsync("data-step"));
+        Assert.NotEqual(held, await page.Page.Locator(".story-picture").InnerHTMLAsync());
+        await page.Page.Clock.RunForAsync(90_000);
+        await Expect(page.Page.Locator("[data-do=next]")).ToHaveAttributeAsync("aria-disabled", "true");
+        await Expect(pause).ToHaveAccessibleNameAsync("Play");
+
+        // Neither another speed nor another setting of the page ends a pause.
+        await PressAsync(page, "Play again");
+        await PressAsync(page, "Pause");
+        await PressAsync(page, "Slow motion");
+        await player.EvaluateAsync("player => player.setAttribute('setting', '311')");
+        await page.Page.Clock.RunForAsync(20_000);
+        Assert.Equal("start", await player.GetAttributeAsync("data-step"));
+        Assert.Empty(page.BrowserErrors);
+    }
+
+    [Fact]
     public async Task The_downloaded_file_plays_every_recording_on_a_small_phone_without_a_network()
     {
         using var directory = new TemporaryDirectory();

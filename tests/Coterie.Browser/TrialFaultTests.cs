@@ -20,11 +20,12 @@ public sealed class TrialFaultTests : IAsyncLifetime
         await page.UnfoldAsync("trial");
         await page.Page.Locator("#trials").SelectOptionAsync("5000");
         await page.Page.Locator("#trial-start").ClickAsync();
-        await Expect(page.Page.Locator("#trial-sentence")).ToHaveTextAsync("Writing with W = QUORUM, reading with R = QUORUM.");
+        await Expect(page.Page.Locator("#trial-sentence")).ToHaveTextAsync("Writing and reading with N = 3, W = QUORUM, R = QUORUM.");
         await page.ActAsync("node3", "kill");
 
         // The two live nodes form a quorum: no read misses its write, and only requests in flight to the dead node may fail.
-        await Expect(page.Page.Locator("#trial-sentence")).ToHaveTextAsync(new Regex("^All [0-9,]+ reads saw the preceding write\\."));
+        await Expect(page.Page.Locator("#trial-sentence"))
+            .ToHaveTextAsync(new Regex("^N = 3, W = QUORUM, R = QUORUM: 0 stale reads out of [0-9,]+\\."));
         await Expect(page.Page.Locator("#trial-problem")).ToContainTextAsync("node3");
         await Expect(page.Page.Locator(".trial-charts svg[role=img] .curve.measured")).ToHaveCountAsync(3);
         await PageChecks.AreRightAsync(page);

@@ -8,6 +8,8 @@ namespace Coterie.Browser;
 [Collection(ConsoleInBrowser.Shared)]
 public sealed class TrialTests(ConsoleInBrowser console)
 {
+    private const string Outcome = "N = 3, W = 2, R = 2: 0 stale reads out of 300.";
+
     private const string AskForKeyspaces = """
         async () => (await fetch("api/query", {
           method: "POST",
@@ -17,14 +19,15 @@ public sealed class TrialTests(ConsoleInBrowser console)
         """;
 
     [Fact]
-    public async Task A_trial_is_drawn_over_the_prediction_and_leaves_nothing_behind()
+    public async Task A_trial_names_its_setting_is_drawn_over_the_prediction_and_leaves_nothing_behind()
     {
-        await using var page = await console.OpenAsync("?r=1&w=1");
+        await using var page = await console.OpenAsync("?r=2&w=2");
         await page.UnfoldAsync("trial");
         await page.Page.Locator("#trials").SelectOptionAsync("300");
         await page.Page.Locator("#trial-start").ClickAsync();
         await Expect(page.Page.Locator("#trial-progress")).ToBeVisibleAsync();
-        await Expect(page.Page.Locator("#trial-sentence")).ToHaveTextAsync(new Regex("^(All|[0-9.]+ % of) 300 reads saw the preceding write\\.$"));
+        await Expect(page.Page.Locator("#trial-sentence")).ToHaveTextAsync(Outcome);
+        await Expect(page.Page.Locator("#trial-other")).ToHaveCountAsync(0);
 
         await Expect(page.Page.Locator("#trial-problem")).ToHaveCountAsync(0);
         await Expect(page.Page.Locator(".trial-charts svg[role=img] .curve.predicted")).ToHaveCountAsync(3);
@@ -32,6 +35,13 @@ public sealed class TrialTests(ConsoleInBrowser console)
         await Expect(page.Page.Locator("#trial-figures tbody tr")).ToHaveCountAsync(6);
         await PageChecks.AreRightAsync(page);
         await page.PictureAsync("trial-laptop-light");
+
+        await page.Page.Locator("#w-count").PressAsync("Home");
+        await page.Page.Locator("#r-count").PressAsync("Home");
+        await Expect(page.Page).ToHaveURLAsync(new Regex("r=1&w=1"));
+        await Expect(page.Promise).ToHaveTextAsync("Eventual");
+        await Expect(page.Page.Locator("#trial-sentence")).ToHaveTextAsync(Outcome);
+        await Expect(page.Page.Locator("#trial-other")).ToHaveTextAsync("That is not the setting above.");
 
         await page.Page.Locator("#trial-predict").ClickAsync();
         await Expect(page.Page.Locator("#model")).ToHaveValueAsync("cluster");
@@ -61,7 +71,7 @@ public sealed class TrialTests(ConsoleInBrowser console)
         await page.UnfoldAsync("trial");
         await page.Page.Locator("#trials").SelectOptionAsync("5000");
         await page.Page.Locator("#trial-start").ClickAsync();
-        await Expect(page.Page.Locator("#trial-sentence")).ToHaveTextAsync("Writing with W = QUORUM, reading with R = QUORUM.");
+        await Expect(page.Page.Locator("#trial-sentence")).ToHaveTextAsync("Writing and reading with N = 3, W = QUORUM, R = QUORUM.");
         await page.Page.Locator("#trial-stop").ClickAsync();
         await Expect(page.Page.Locator("#trial-sentence")).ToHaveTextAsync(new Regex("^Stopped\\. "));
         await page.Page.Locator("#trial-measure").ClickAsync();
@@ -76,10 +86,11 @@ public sealed class TrialTests(ConsoleInBrowser console)
         await using var page = await console.OpenAsync(query);
         await page.UnfoldAsync("trial");
         await page.Page.Locator("#trial-start").ClickAsync();
-        await Expect(page.Page.Locator("#trial-problem")).ToHaveTextAsync(why);
+        await Expect(page.Page.Locator("#trial-refusal")).ToHaveTextAsync(why);
         await PageChecks.AreRightAsync(page);
         await page.Page.Locator("#r-count").FocusAsync();
         await page.Page.Keyboard.PressAsync("Home");
         await Expect(page.Promise).ToHaveTextAsync("Eventual");
+        await Expect(page.Page.Locator("#trial-refusal")).ToHaveCountAsync(0);
     }
 }

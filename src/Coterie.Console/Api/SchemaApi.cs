@@ -20,7 +20,8 @@ internal static class SchemaApi
         paths[Table] = new JsonObject
         {
             ["get"] = Describe(
-                "table", "Shows a table: its columns, its options and the CQL that creates it", SchemaJson.Default.SchemaTable,
+                "table", "Shows a table: its columns, its options and the CQL that creates it, with its types and indexes",
+                SchemaJson.Default.SchemaTable,
                 [
                     OpenApiParts.Parameter("keyspace", "path", true, "The name of the keyspace"),
                     OpenApiParts.Parameter("table", "path", true, "The name of the table"),

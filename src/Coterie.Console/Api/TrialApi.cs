@@ -13,6 +13,7 @@ namespace Coterie.WebConsole.Api;
 internal static class TrialApi
 {
     private const string Path = "/api/quorum/trial";
+    private const string StaleRead = Path + "/stale-read";
     private const string Trials = "trials";
 
     public static void Map(IEndpointRouteBuilder routes, JsonObject paths)
@@ -30,11 +31,17 @@ internal static class TrialApi
                         $"How many rows to write and read: {TrialLimits.TrialsUsual} if not given, {TrialLimits.TrialsMax} at most; "
                         + "0 only measures the delays"),
                 ]),
-            ["delete"] = DescribeChange("stopTrial", "Ends the trial and drops its keyspace", []),
+            ["delete"] = DescribeChange("stopTrial", "Ends the trial and drops its keyspace. Only its own role or a superuser can", []),
+        };
+        paths[StaleRead] = new JsonObject
+        {
+            ["post"] = DescribeChange(
+                "startStaleRead", "Starts a short trial at ONE whose reads are stale, since it cuts a node of coterie dev off meanwhile", []),
         };
         routes.MapGet(Path, static context => LookAsync(context));
         routes.MapPost(Path, StartAsync);
         routes.MapDelete(Path, StopAsync);
+        routes.MapPost(StaleRead, StartStaleReadAsync);
     }
 
     private static ITrialService Service(HttpContext context) => context.RequestServices.GetRequiredService<ITrialService>();
@@ -62,20 +69,23 @@ internal static class TrialApi
         {
             await RefuseAsync(context, StatusCodes.Status400BadRequest, $"{Trials} must be a number from 0 to {TrialLimits.TrialsMax}, not '{Quoted.Of(wish)}'");
         }
-        else if (await service.StartAsync(question, trials, context.RequestAborted) is { } problem)
-        {
-            await RefuseAsync(context, StatusCodes.Status409Conflict, problem);
-        }
         else
         {
-            await LookAsync(context);
+            await AnswerAsync(context, await service.StartAsync(question, trials, context.RequestAborted));
         }
     }
 
-    private static Task StopAsync(HttpContext context) =>
-        ApiAnswer.RefusalOf(context) is { } refusal ? RefuseAsync(context, StatusCodes.Status403Forbidden, refusal)
-        : Service(context).Stop() is { } problem ? RefuseAsync(context, StatusCodes.Status409Conflict, problem)
-        : LookAsync(context);
+    private static async Task StartStaleReadAsync(HttpContext context) =>
+        await AnswerAsync(context, TokenRefusal(context) ?? await Service(context).StartStaleReadAsync(context.RequestAborted));
+
+    private static Task StopAsync(HttpContext context) => AnswerAsync(context, TokenRefusal(context) ?? Service(context).Stop());
+
+    private static TrialRefusal? TokenRefusal(HttpContext context) =>
+        ApiAnswer.RefusalOf(context) is { } reason ? new TrialRefusal(reason, IsForbidden: true) : null;
+
+    private static Task AnswerAsync(HttpContext context, TrialRefusal? refusal) => refusal is null
+        ? LookAsync(context)
+        : RefuseAsync(context, refusal.IsForbidden ? StatusCodes.Status403Forbidden : StatusCodes.Status409Conflict, refusal.Reason);
 
     private static Task RefuseAsync(HttpContext context, int status, string problem) =>
         ApiAnswer.WriteAsync(context, status, new TrialProblem(problem), TrialJson.Default.TrialProblem);
@@ -85,7 +95,7 @@ internal static class TrialApi
         var change = Describe(id, summary, parameters);
         change["security"] = OpenApiParts.NeedsPageToken();
         change["responses"]!["400"] = OpenApiParts.Answer("The request is not valid; the answer says why", TrialJson.Default.TrialProblem);
-        change["responses"]!["403"] = OpenApiParts.Answer("The page token is missing or wrong", TrialJson.Default.TrialProblem);
+        change["responses"]!["403"] = OpenApiParts.Answer("The page token is missing or wrong, or the role lacks a permission", TrialJson.Default.TrialProblem);
         change["responses"]!["409"] = OpenApiParts.Answer("This cluster cannot run the trial, or one is already running", TrialJson.Default.TrialProblem);
         return change;
     }

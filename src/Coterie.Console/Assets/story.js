@@ -19,6 +19,8 @@
     #step = 0;
     #t = 1;
     #slow = false;
+    #plays = false;
+    #held = false; // The user has paused or stepped, and only the user ends that.
     #frame = 0;
     #timer = 0;
     #sizes = new ResizeObserver(() => this.#paint());
@@ -28,6 +30,7 @@
         button("chapter", `${i + 1}<span> ${escaped(title)}</span>`, `value="${i}" aria-label="${i + 1} ${escaped(title)}"`));
       this.innerHTML = `<div class="story-chapters" role="group" aria-label="Chapters">${chapters.join("")}</div>`
         + '<p class="story-caption" aria-live="polite"></p><svg class="story-picture" role="img"></svg><div class="story-steps">'
+        + button("pause", "")
         + `${button("previous", "‹", 'aria-label="Previous step"')}<span></span>${button("next", "›", 'aria-label="Next step"')}</div>`
         + `<div class="story-actions">${button("again", "Play again")}${button("slow", "Slow motion", 'aria-pressed="false"')}</div>`
         + '<div class="story-choices" role="group" aria-label="Recorded runs"></div><p class="story-rule"></p>';
@@ -49,7 +52,10 @@
     }
 
     #do(action, value) {
-      if (action === "previous" || action === "next") return this.#show(this.#step + (action === "next" ? 1 : -1), false);
+      const steps = action === "previous" || action === "next";
+      if (action !== "slow") this.#held = steps || (action === "pause" && this.#plays);
+      if (steps) return this.#show(this.#step + (action === "next" ? 1 : -1), false);
+      if (action === "pause") return this.#plays ? this.#pause() : this.#play();
       if (action === "chapter") return this.#open(value, 0);
       if (action === "choice") [this.#choice, this.#turn] = [value, 0];
       else if (action === "slow") this.querySelector("[data-do=slow]").ariaPressed = this.#slow = !this.#slow;
@@ -73,31 +79,54 @@
       const { runs } = this.#choices[this.#choice];
       this.#told = story.chapters[this.#chapter].tell(runs[this.#turn % runs.length]);
       this.querySelector(".story-rule").innerHTML = this.#told.moral;
-      this.#show(0, !calm.matches);
+      this.#show(0, !calm.matches && !this.#held);
+    }
+
+    #pause() {
+      this.#halt();
+      this.#setPlays(false);
+    }
+
+    /** Finishes a step that was paused on its way, or goes on to the next one. After the last comes the first. */
+    #play() {
+      if (this.#t < 1) this.#move(true);
+      else this.#show((this.#step + 1) % this.#told.steps.length, true);
+    }
+
+    #setPlays(plays) {
+      this.#plays = plays;
+      const pause = this.querySelector("[data-do=pause]");
+      pause.ariaLabel = pause.title = plays ? "Pause" : "Play";
     }
 
     /** Shows a step, and goes on to the next one by itself if it plays. */
     #show(step, plays) {
-      this.#halt();
       const { steps } = this.#told;
       const [name, caption] = steps[step];
-      const moves = !calm.matches && step > this.#step;
-      const pace = this.#slow ? SLOWER : 1;
+      this.#t = !calm.matches && step > this.#step ? 0 : 1;
       this.#step = step;
       this.dataset.step = name;
       this.querySelector(".story-caption").textContent = caption;
       this.querySelector(".story-steps span").innerHTML = steps.map((_, i) => `<i class="${i <= step ? "is-done" : ""}"></i>`).join("");
       this.querySelector("[data-do=previous]").ariaDisabled = step === 0;
       this.querySelector("[data-do=next]").ariaDisabled = step === steps.length - 1;
+      this.#move(plays);
+    }
 
-      const began = performance.now();
+    /** Animates what is left of the step. */
+    #move(plays) {
+      this.#halt();
+      this.#setPlays(plays);
+      const { steps } = this.#told;
+      const pace = this.#slow ? SLOWER : 1;
+      const [from, began] = [this.#t, performance.now()];
       const advance = () => {
-        this.#t = moves ? story.part(performance.now() - began, 0, MOVE_MS * pace) : 1;
+        this.#t = Math.min(1, from + (performance.now() - began) / (MOVE_MS * pace));
         this.#paint();
         if (this.#t < 1) this.#frame = requestAnimationFrame(advance);
-        else if (plays && step < steps.length - 1) {
-          this.#timer = setTimeout(() => this.#show(step + 1, !calm.matches), caption.length * REST_MS_PER_LETTER * pace);
-        }
+        else if (plays && this.#step < steps.length - 1) {
+          this.#timer = setTimeout(() => this.#show(this.#step + 1, true), steps[this.#step][1].length * REST_MS_PER_LETTER * pace);
+        } else this.#setPlays(false);
       };
       advance();
     }

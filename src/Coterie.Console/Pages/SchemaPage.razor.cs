@@ -16,7 +16,7 @@ public sealed partial class SchemaPage
     private readonly CancellationTokenSource _leaving = new();
     private readonly Dictionary<string, bool> _open = new(StringComparer.Ordinal);
     private readonly Dictionary<string, int> _tablesShown = new(StringComparer.Ordinal);
-    private readonly Dictionary<(string Keyspace, string Table), SchemaShown> _tables = [];
+    private readonly OrderedDictionary<(string Keyspace, string Table), SchemaShown> _tables = [];
     private readonly Dictionary<string, int> _numbers = new(StringComparer.Ordinal);
     private SchemaIndex? _index;
     // The filter field's initial value. The server never updates the field, since echoing the input back would overwrite newer typing.
@@ -28,8 +28,7 @@ public sealed partial class SchemaPage
 
     private SchemaView? View => _index is { } index ? SchemaView.Of(index, _filter, _shown, TablesShown) : null;
 
-    private string Found => _index is null
-        ? _problem is null ? "Reading…" : ""
+    private string Found => _reading || (_index is null && _problem is null) ? "Reading…"
         : View is { } view ? $"{(view.Found == 1 ? "1 table" : $"{N0(view.Found)} tables")}{(_filter.Trim().Length == 0 ? "" : " found")}" : "";
 
     public void Dispose()
@@ -75,9 +74,8 @@ public sealed partial class SchemaPage
         try
         {
             var answer = await Schema.IndexAsync(_leaving.Token);
-            _problem = answer.Problem;
-            _index = answer.Found ?? _index;
-            foreach (var (keyspace, table) in _tables.Keys.ToList())
+            (_index, _problem) = answer;
+            foreach (var (keyspace, table) in _index is null ? [] : _tables.Keys.ToList())
             {
                 await ReadAsync(keyspace, table);
             }
@@ -119,9 +117,15 @@ public sealed partial class SchemaPage
 
     private async Task ToggleAsync(string keyspace, string table)
     {
-        if (_tables.Remove((keyspace, table)) || _tables.Count >= SchemaLimits.ShownStep)
+        if (_tables.Remove((keyspace, table)))
         {
             return;
+        }
+
+        // A refresh reads every open table, so their number is limited. The one that was opened first closes.
+        if (_tables.Count == SchemaLimits.ShownStep)
+        {
+            _tables.RemoveAt(0);
         }
 
         _tables[(keyspace, table)] = new SchemaShown(null, null);

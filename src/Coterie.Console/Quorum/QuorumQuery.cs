@@ -31,10 +31,10 @@ internal static class QuorumQuery
     public static QuorumWords Words(Func<string, StringValues> read) =>
         Parameters.Aggregate(Usual, (words, parameter) => read(parameter.Key).ToString() is { Length: > 0 } text ? parameter.Set(words, text) : words);
 
-    /// <summary>Returns an error message for each unknown key.</summary>
+    /// <summary>Returns an error message for each unknown key. Case is ignored, as it is when a query string is read.</summary>
     /// <param name="also">Additional keys to allow, which the caller handles.</param>
     public static IEnumerable<string> Unknown(IEnumerable<string> keys, params string[] also) =>
-        keys.Where(key => !Keys.Contains(key) && !also.Contains(key))
+        keys.Except(Keys.Concat(also), StringComparer.OrdinalIgnoreCase)
             .Select(key => $"there is no parameter '{Quoted.Of(key)}'; the parameters are {string.Join(", ", Keys.Concat(also))}");
 
     /// <summary>Returns an error message for each repeated key, since it is ambiguous.</summary>

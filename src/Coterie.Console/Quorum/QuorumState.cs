@@ -25,7 +25,16 @@ public sealed class QuorumState
     public bool IsFromLink { get; private set; }
 
     /// <summary>This cluster's measured delays, selectable as a model; null if not measured.</summary>
-    public DelayModel? Measured { get; set; }
+    /// <remarks>A question that uses them follows a new measurement, since its link and the list of models name only the latest.</remarks>
+    public DelayModel? Measured
+    {
+        get;
+        set
+        {
+            field = value;
+            Question = value is not null && Question.Delays.Name == DelayModel.MeasuredName ? Question with { Delays = value } : Question;
+        }
+    }
 
     public QuorumVerdict Verdict => new(Question);
 

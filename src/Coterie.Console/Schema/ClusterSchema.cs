@@ -1,66 +1,45 @@
-using Coterie.Model.Schema;
+using Coterie.Clients.Cql;
 using Coterie.WebConsole.Query;
 
 namespace Coterie.WebConsole.Schema;
 
 /// <summary>
-/// Reads <c>system_schema</c> from the first node that replies: all table names at once, and a table's details on demand. Nothing is
-/// cached, so the result is always current.
+/// Reads the schema from the first node that replies: all table names at once, and a table's details on demand. Nothing is cached, so the
+/// result is always current.
 /// </summary>
-internal sealed class ClusterSchema(ClusterQueries queries)
+internal sealed class ClusterSchema(ConsoleCluster cluster, ClusterQueries queries, TimeProvider time)
 {
-    public async Task<SchemaAnswer<SchemaIndex>> IndexAsync(CancellationToken cancellationToken)
-    {
-        var keyspaces = await RowsAsync($"SELECT {SchemaRead.KeyspaceColumns} FROM system_schema.keyspaces", SchemaLimits.TablesMax, cancellationToken);
-        if (keyspaces.Problem is { } problem)
-        {
-            return new SchemaAnswer<SchemaIndex>(null, problem);
-        }
-
-        var tables = await RowsAsync("SELECT keyspace_name, table_name FROM system_schema.tables", SchemaLimits.TablesMax, cancellationToken);
-        return tables.Problem is { } other
-            ? new SchemaAnswer<SchemaIndex>(null, other)
-            : new SchemaAnswer<SchemaIndex>(SchemaRead.Index(keyspaces.Rows, tables.Rows, keyspaces.IsCut || tables.IsCut), null);
-    }
+    public Task<SchemaAnswer<SchemaIndex>> IndexAsync(CancellationToken cancellationToken) =>
+        AskAsync<SchemaIndex>(static async node => await node.IndexAsync(), cancellationToken);
 
     /// <returns>The table or a problem; neither if the table does not exist.</returns>
-    public async Task<SchemaAnswer<SchemaTable>> TableAsync(string keyspace, string table, CancellationToken cancellationToken)
+    public Task<SchemaAnswer<SchemaTable>> TableAsync(string keyspace, string table, CancellationToken cancellationToken) =>
+        AskAsync(node => node.TableAsync(keyspace, table), cancellationToken);
+
+    private async Task<SchemaAnswer<T>> AskAsync<T>(Func<NodeSchema, Task<T?>> read, CancellationToken cancellationToken)
+        where T : class
     {
-        var place = $"WHERE keyspace_name = {CqlText.Text(keyspace)} AND table_name = {CqlText.Text(table)}";
-        var options = await RowsAsync($"SELECT {SchemaRead.TableColumns} FROM system_schema.tables {place}", 1, cancellationToken);
-        var columns = await RowsAsync($"SELECT {SchemaRead.ColumnColumns} FROM system_schema.columns {place}", SchemaLimits.ColumnsMax, cancellationToken);
-        var replication = await RowsAsync($"SELECT replication FROM system_schema.keyspaces WHERE keyspace_name = {CqlText.Text(keyspace)}", 1, cancellationToken);
-        if ((options.Problem ?? columns.Problem ?? replication.Problem) is { } problem)
+        // This query finds a node that replies. The rest needs a connection, since a query's answer escapes its texts for display.
+        var outcome = await queries.AskAsync(new QueryRequest("SELECT key FROM system.local", "ONE"), cancellationToken);
+        if (outcome.Answer is not { Node: var address })
         {
-            return new SchemaAnswer<SchemaTable>(null, problem);
+            return new SchemaAnswer<T>(null, outcome.Problem!.Message);
         }
 
-        return options.Rows is [var row, ..]
-            ? new SchemaAnswer<SchemaTable>(
-                SchemaRead.Table(
-                    keyspace, table, row, columns.Rows,
-                    replication.Rows is [[var text, ..], ..] && text.Contains("LocalStrategy", StringComparison.Ordinal)),
-                null)
-            : new SchemaAnswer<SchemaTable>(null, null);
-    }
-
-    private async Task<(IReadOnlyList<IReadOnlyList<string>> Rows, bool IsCut, string? Problem)> RowsAsync(string statement, int most, CancellationToken cancellationToken)
-    {
-        var rows = new List<IReadOnlyList<string>>();
-        string? state = null;
-        do
+        using var late = new CancellationTokenSource(QueryLimits.MaxWait, time);
+        using var maxWait = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, late.Token);
+        try
         {
-            var outcome = await queries.AskAsync(new QueryRequest(statement, "ONE", QueryLimits.PageSizeMax, state), cancellationToken);
-            if (outcome.Answer is not { } page)
-            {
-                return ([], false, outcome.Problem!.Message);
-            }
-
-            rows.AddRange(page.Rows);
-            state = page.PagingState;
+            var node = cluster.Nodes.First(node => node.Cql.Address.ToString() == address);
+            await using var connection = await queries.ConnectAsync(node.Cql.Address, maxWait.Token);
+            return new SchemaAnswer<T>(await read(new NodeSchema(connection, maxWait.Token)), null);
         }
-        while (state is not null && rows.Count < most);
-        return (rows, state is not null, null);
+        catch (Exception e) when (e is IOException or CqlErrorException
+            || (e is OperationCanceledException && !cancellationToken.IsCancellationRequested))
+        {
+            var why = e is OperationCanceledException ? $"no answer within {QueryLimits.MaxWait.TotalSeconds} s" : e.Message.TrimEnd('.');
+            return new SchemaAnswer<T>(null, $"The schema cannot be read from {cluster.NameOf(address)}: {why}.");
+        }
     }
 }
 

@@ -5,12 +5,13 @@ using Coterie.Model.Schema;
 
 namespace Coterie.WebConsole.Schema;
 
-/// <summary>Converts rows of <c>system_schema</c> into the console's schema reports.</summary>
+/// <summary>Converts rows of <c>system_schema</c> into the console's schema reports, without their CQL.</summary>
 internal static class SchemaRead
 {
     public const string KeyspaceColumns = "keyspace_name, consistency, durable_writes, replication";
     public const string TableColumns = "comment, default_time_to_live, gc_grace_seconds, read_repair, speculative_retry, extensions";
     public const string ColumnColumns = "column_name, kind, position, type, clustering_order";
+    public const string TypeColumns = "type_name, field_types";
 
     /// <param name="keyspaces">Rows of <see cref="KeyspaceColumns"/>.</param>
     /// <param name="tables">Rows of keyspace name and table name.</param>
@@ -23,40 +24,51 @@ internal static class SchemaRead
 
     /// <param name="options">A row of <see cref="TableColumns"/>.</param>
     /// <param name="columns">Rows of <see cref="ColumnColumns"/>.</param>
-    /// <param name="isSystem">True for a system table, which gets no CREATE statement.</param>
-    public static SchemaTable Table(string keyspace, string name, IReadOnlyList<string> options, IReadOnlyList<IReadOnlyList<string>> columns, bool isSystem)
+    public static SchemaTable Table(string keyspace, string name, IReadOnlyList<string> options, IReadOnlyList<IReadOnlyList<string>> columns)
     {
         var read = columns.Select(static row => new SchemaColumn(row[0], row[1], int.Parse(row[2], CultureInfo.InvariantCulture), row[3], row[4])).OrderBy(Rank).ThenBy(static one => one.Position)
             .ThenBy(static one => one.Name, StringComparer.Ordinal).ToList();
-        var heeded = Options(options);
         var dynamoDbName = Extensions(options).GetValueOrDefault(ItemSchema.Extension);
-        return new SchemaTable(keyspace, name, read, heeded, isSystem || dynamoDbName is not null ? null : SchemaCql.Table(keyspace, name, read, heeded)) { DynamoDbName = dynamoDbName };
+        return new SchemaTable(keyspace, name, read, Options(options), null) { DynamoDbName = dynamoDbName };
     }
 
-    private static SchemaKeyspace Keyspace(IReadOnlyList<string> row, IReadOnlyList<string> tables)
+    /// <summary>Lists the user-defined types that a table needs, each after those that it holds.</summary>
+    /// <param name="types">Rows of <see cref="TypeColumns"/>.</param>
+    public static IReadOnlyList<string> TypesOf(SchemaTable table, IReadOnlyList<IReadOnlyList<string>> types)
+    {
+        var unused = types.ToDictionary(static row => CqlText.Name(row[0]), StringComparer.Ordinal);
+        var needed = new List<string>();
+        Add(table.Columns.Select(static column => column.Type));
+        return needed;
+
+        void Add(IEnumerable<string> holders)
+        {
+            foreach (var name in holders.SelectMany(SchemaText.Names))
+            {
+                if (unused.Remove(name, out var row))
+                {
+                    Add(SchemaText.List(row[1]));
+                    needed.Add(row[0]);
+                }
+            }
+        }
+    }
+
+    /// <param name="row">A row of <see cref="KeyspaceColumns"/>.</param>
+    public static SchemaKeyspace Keyspace(IReadOnlyList<string> row, IReadOnlyList<string> tables)
     {
         var replication = SchemaText.Map(row[3]);
         var strategy = replication.FirstOrDefault(static one => one.Key == "class").Value is { } name ? name[(name.LastIndexOf('.') + 1)..] : "";
         var replicas = replication.Where(static one => one.Key != "class").ToDictionary(static one => one.Key, static one => one.Value, StringComparer.Ordinal);
-        var isLeaderBased = row[1] == "global";
-        var isDurable = row[2] != "false";
-        var isSystem = strategy == "LocalStrategy";
-        return new SchemaKeyspace(
-            row[0],
-            isLeaderBased ? "leader-based" : "leaderless",
-            strategy,
-            replicas,
-            isDurable,
-            isSystem,
-            isSystem ? null : SchemaCql.Keyspace(row[0], strategy, replicas, isLeaderBased, isDurable),
-            tables);
+        var consistency = row[1] == "global" ? "leader-based" : "leaderless";
+        return new SchemaKeyspace(row[0], consistency, strategy, replicas, row[2] != "false", strategy == "LocalStrategy", null, tables);
     }
 
     /// <summary>Reads the options that Coterie honours. The other columns exist for drivers, and are equal for all tables.</summary>
     private static Dictionary<string, string> Options(IReadOnlyList<string> row)
     {
         var options = new Dictionary<string, string>(StringComparer.Ordinal);
-        if (row[0].Length > 0 && row[0] != "null")
+        if (row[0].Length > 0)
         {
             options["comment"] = CqlText.Text(row[0]);
         }

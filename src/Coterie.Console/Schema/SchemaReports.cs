@@ -11,14 +11,14 @@ public sealed record SchemaIndex(IReadOnlyList<SchemaKeyspace> Keyspaces, bool I
 /// <param name="Strategy">The replication strategy's class name, without its package.</param>
 /// <param name="Replicas">The replica counts by data centre, or the single key <c>replication_factor</c> for SimpleStrategy.</param>
 /// <param name="IsSystem">Whether it is a built-in keyspace, which is local to each node.</param>
-/// <param name="Cql">The CREATE statement; null for a system keyspace.</param>
+/// <param name="Cql">DESCRIBE's statement; null for a system keyspace.</param>
 public sealed record SchemaKeyspace(
     string Name, string Consistency, string Strategy, IReadOnlyDictionary<string, string> Replicas, bool DurableWrites, bool IsSystem, string? Cql, IReadOnlyList<string> Tables);
 
 /// <summary>A table: the response of <c>/api/schema/{keyspace}/{table}</c>.</summary>
 /// <param name="Columns">The columns, starting with those of the primary key in key order.</param>
 /// <param name="Options">The options that Coterie honours, as CQL literals.</param>
-/// <param name="Cql">The CREATE statement; null for system tables and DynamoDB tables.</param>
+/// <param name="Cql">DESCRIBE's statements for the table's types, the table and its indexes; null for system and DynamoDB tables.</param>
 public sealed record SchemaTable(string Keyspace, string Name, IReadOnlyList<SchemaColumn> Columns, IReadOnlyDictionary<string, string> Options, string? Cql)
 {
     /// <summary>The table's name in DynamoDB's API; null for a CQL table.</summary>
@@ -43,7 +43,6 @@ internal sealed partial class SchemaJson : JsonSerializerContext;
 internal static class SchemaLimits
 {
     public const int TablesMax = 20_000;
-    public const int ColumnsMax = 5_000;
 
     /// <summary>The number of keyspaces, and of tables per keyspace, that are shown at a time.</summary>
     public const int ShownStep = 50;

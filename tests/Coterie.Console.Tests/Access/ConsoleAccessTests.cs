@@ -26,9 +26,10 @@ public sealed class ConsoleAccessTests : IAsyncLifetime
         ("GET", "/api/quorum", "?n=3&r=2&w=2", Everybody),
         ("GET", "/api/quorum/trial", "", Everybody),
 
-        // The trial writes with the role's own credentials.
+        // A trial writes with the role's own credentials, and only that role or a superuser stops it. None runs here.
         ("POST", "/api/quorum/trial", "?trials=no", Everybody),
         ("DELETE", "/api/quorum/trial", "", Everybody),
+        ("POST", "/api/quorum/trial/stale-read", "", "root"),
         ("GET", "/api/cluster", "", Everybody),
         ("GET", "/api/cluster/key", "?table=shop.cart&key=1", Everybody),
         ("GET", "/api/metrics", "", Everybody),
@@ -102,6 +103,19 @@ public sealed class ConsoleAccessTests : IAsyncLifetime
 
             Assert.True(string.Join(' ', found) == answered, $"{method} {path} answered {string.Join(' ', found)}, not {answered}");
         }
+    }
+
+    [Fact]
+    public async Task A_role_that_may_create_keyspaces_stops_its_own_trial_and_another_role_does_not()
+    {
+        const string Trial = "/api/quorum/trial?n=1&trials=5000";
+        var (ann, ben) = (GuardedNode.Credentials("ann"), GuardedNode.Credentials("ben"));
+        Assert.Equal(HttpStatusCode.Forbidden, (await SendAsync("POST", Trial, ann)).Status);
+        await SendAsync("POST", "/api/query", GuardedNode.Credentials("root"), """{"statement":"GRANT CREATE ON ALL KEYSPACES TO ann"}""");
+
+        Assert.Equal(HttpStatusCode.OK, (await SendAsync("POST", Trial, ann)).Status);
+        Assert.Equal(HttpStatusCode.Forbidden, (await SendAsync("DELETE", Trial, ben)).Status);
+        Assert.Equal(HttpStatusCode.OK, (await SendAsync("DELETE", Trial, ann)).Status);
     }
 
     [Theory]

@@ -42,7 +42,7 @@ public sealed class SchemaPageTests : BunitContext
         for (var i = 0; i < 2; i++)
         {
             page.WaitForAssertion(() => Assert.StartsWith("No node answers: 127.0.0.1:", page.Find("#problem").TextContent, StringComparison.Ordinal));
-            page.WaitForAssertion(() => Assert.False(page.Find("#again").HasAttribute("disabled")));
+            page.WaitForAssertion(() => Assert.Equal("false", page.Find("#again").GetAttribute("aria-disabled")));
             page.Find("#again").Click();
         }
 

@@ -21,9 +21,8 @@ public sealed class SchemaReadTests
 
         Assert.Equal(["App", "shop", "system"], index.Keyspaces.Select(static one => one.Name));
         var (app, shop, system) = (index.Keyspaces[0], index.Keyspaces[1], index.Keyspaces[2]);
-        Assert.Equal("CREATE KEYSPACE shop WITH replication = {'class': 'NetworkTopologyStrategy', 'dc1': 3, 'dc2': 2} AND consistency = 'global';", shop.Cql);
-        Assert.Equal("CREATE KEYSPACE \"App\" WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 1} AND durable_writes = false;", app.Cql);
-        Assert.Equal(("leader-based", "leaderless", null), (shop.Consistency, app.Consistency, system.Cql));
+        Assert.Equal(("leader-based", "leaderless"), (shop.Consistency, app.Consistency));
+        Assert.Equal((true, false, true), (shop.DurableWrites, app.DurableWrites, system.IsSystem));
         Assert.Equal(["a", "b"], shop.Tables);
         var shown = SchemaView.Of(index, "", 9, static _ => 9).Keyspaces.Select(static one => one.Copies);
         Assert.Equal(["1 copy", "copies: 3 in dc1, 2 in dc2", "each node has its own"], shown);
@@ -46,7 +45,7 @@ public sealed class SchemaReadTests
     }
 
     [Fact]
-    public void A_table_is_shown_as_its_CREATE_statement()
+    public void A_table_has_its_columns_in_key_order_and_its_options_as_literals()
     {
         var table = SchemaRead.Table(
             "shop",
@@ -59,44 +58,35 @@ public sealed class SchemaReadTests
                 ["select", "static", "-1", "map<text, int>", "none"],
                 ["n", "clustering", "1", "int", "asc"],
                 ["a", "partition_key", "0", "int", "none"],
-            ],
-            isSystem: false);
+            ]);
 
+        Assert.Equal(["a", "b", "at", "n", "select", "v"], table.Columns.Select(static column => column.Name));
         Assert.Equal(
-            """
-            CREATE TABLE shop."Cart" (
-                a int,
-                b text,
-                at timestamp,
-                n int,
-                "select" map<text, int> STATIC,
-                v frozen<list<text>>,
-                PRIMARY KEY ((a, b), at, n)
-            ) WITH CLUSTERING ORDER BY (at DESC, n ASC)
-                AND comment = 'it''s a cart'
-                AND default_time_to_live = 60
-                AND gc_grace_seconds = 864000
-                AND read_repair = 'NONE'
-                AND speculative_retry = '5ms'
-                AND timestamps = 'server';
-            """,
-            table.Cql);
+            "comment='it''s a cart' default_time_to_live=60 gc_grace_seconds=864000 read_repair='NONE' speculative_retry='5ms' "
+            + "timestamps='server'",
+            string.Join(' ', table.Options.Select(static option => $"{option.Key}={option.Value}")));
     }
 
     [Fact]
-    public void A_plain_table_has_short_CQL_and_a_system_table_has_none()
+    public void A_table_needs_only_its_own_types_and_each_after_those_that_it_holds()
     {
-        string[][] columns = [["k", "partition_key", "0", "int", "none"], ["c", "clustering", "0", "int", "asc"]];
-        Assert.Contains("PRIMARY KEY (k, c)\n) WITH gc_grace_seconds = 864000\n    AND read_repair", SchemaRead.Table("k", "t", PlainOptions, columns, false).Cql, StringComparison.Ordinal);
-        Assert.Null(SchemaRead.Table("system", "local", PlainOptions, columns, true).Cql);
+        string[][] columns = [["unused", "partition_key", "0", "int", "none"], ["v", "regular", "-1", "map<text, frozen<address>>", "none"]];
+        string[][] types =
+        [
+            ["address", "['frozen<\"it''s, \"\"Zip\"\"\">', 'frozen<list<frozen<city>>>']"],
+            ["city", "['frozen<\"it''s, \"\"Zip\"\"\">']"],
+            ["it's, \"Zip\"", "['int']"],
+            ["unused", "['frozen<city>']"],
+        ];
+        Assert.Equal(["it's, \"Zip\"", "city", "address"], SchemaRead.TypesOf(SchemaRead.Table("k", "t", PlainOptions, columns), types));
     }
 
     [Fact]
-    public void A_DynamoDB_table_has_its_DynamoDB_name_and_no_CQL()
+    public void A_DynamoDB_table_has_its_DynamoDB_name()
     {
         string[] options = [.. PlainOptions[..^1], "{'dynamodb_table': 0x612e62, 'timestamps': 0x736572766572}"];
-        var table = SchemaRead.Table("dynamodb", "a_b_0", options, [["id", "partition_key", "0", "text", "none"]], isSystem: false);
-        Assert.Equal(("a.b", null), (table.DynamoDbName, table.Cql));
+        var table = SchemaRead.Table("dynamodb", "a_b_0", options, [["id", "partition_key", "0", "text", "none"]]);
+        Assert.Equal("a.b", table.DynamoDbName);
     }
 
     [Theory]

@@ -9,21 +9,33 @@ internal interface ITrialService
     /// <summary>The cluster's most recently measured delays; null if never measured.</summary>
     DelayModel? Measured { get; }
 
+    /// <summary>Whether this user can inject faults into this cluster.</summary>
+    bool HasLab { get; }
+
     TrialView Look();
 
     /// <param name="trials">The number of write-read pairs; 0 only measures the delays.</param>
-    /// <returns>A sentence saying why the trial did not start, or null if it did.</returns>
-    Task<string?> StartAsync(QuorumQuestion question, int trials, CancellationToken cancellationToken);
+    /// <returns>Null if the trial has started.</returns>
+    Task<TrialRefusal?> StartAsync(QuorumQuestion question, int trials, CancellationToken cancellationToken);
 
-    /// <returns>The reason why there is nothing to stop, or null if the trial is stopping.</returns>
-    string? Stop();
+    /// <summary>Starts the trial of <see cref="TrialPlan.MakeWithCut"/>, whose reads are stale.</summary>
+    /// <returns>Null if the trial has started.</returns>
+    Task<TrialRefusal?> StartStaleReadAsync(CancellationToken cancellationToken);
+
+    /// <returns>Null if the trial is stopping.</returns>
+    TrialRefusal? Stop();
 }
 
+/// <summary>Why a trial was not started or stopped.</summary>
+/// <param name="IsForbidden">Whether the user lacks a permission.</param>
+internal sealed record TrialRefusal(string Reason, bool IsForbidden = false);
+
 /// <summary>A trial's state and its chart data.</summary>
-/// <param name="Curves">Null if there are no results.</param>
-internal sealed record TrialView(TrialSnapshot Snapshot, TrialCurves? Curves)
+/// <param name="Curves">Null if there are no results to draw.</param>
+/// <param name="Question">The trial's setting; null if no trial has run.</param>
+internal sealed record TrialView(TrialSnapshot Snapshot, TrialCurves? Curves, QuorumQuestion? Question)
 {
-    public static TrialView Nothing { get; } = new(TrialSnapshot.Nothing, null);
+    public static TrialView Nothing { get; } = new(TrialSnapshot.Nothing, null, null);
 }
 
 /// <summary>A trial's latency curves for the chart; the API returns percentiles instead.</summary>

@@ -6,6 +6,9 @@ internal static class TrialLimits
     public const int TrialsUsual = 1_000;
     public const int TrialsMax = 5_000;
 
+    /// <summary>The number of write-read pairs while a node is cut off. It is small, so that the cut is short.</summary>
+    public const int TrialsWithCut = 10;
+
     /// <summary>The number of write-read pairs at ALL that measure the delays.</summary>
     public const int Measurements = 400;
 

@@ -30,15 +30,17 @@ internal sealed record TrialPlan(
     /// <summary>The golden ratio minus 1. Its multiples modulo 1 are evenly spread, even the first few.</summary>
     private const double Golden = 0.6180339887498949;
 
+    /// <summary>The node that is cut off from the others while the setting is tried; null for none.</summary>
+    public string? CutOff { get; init; }
+
     public TrialSide Write => TrialSide.Of(Question.Write);
 
     public TrialSide Read => TrialSide.Of(Question.Read);
 
-    public IReadOnlyList<string> Definitions =>
-    [
-        $"CREATE KEYSPACE {Keyspace} WITH replication = {Replication}",
-        $"CREATE TABLE {Keyspace}.t (id int PRIMARY KEY, v int) WITH comment = 'A trial of the console, removed when it ends'",
-    ];
+    public string KeyspaceDefinition => $"CREATE KEYSPACE {Keyspace} WITH replication = {Replication}";
+
+    public string TableDefinition =>
+        $"CREATE TABLE {Keyspace}.t (id int PRIMARY KEY, v int) WITH comment = 'A trial of the console, removed when it ends'";
 
     public string Removal => RemovalOf(Keyspace);
 
@@ -75,6 +77,29 @@ internal sealed record TrialPlan(
             writers,
             readers,
             trials);
+    }
+
+    /// <summary>
+    /// Plans a trial whose reads are stale. Every node of a data centre has a copy. One is cut off and takes the writes at ONE, and the
+    /// others take the reads at ONE.
+    /// </summary>
+    /// <inheritdoc cref="Make"/>
+    public static TrialPlan? MakeWithCut(IReadOnlyList<TrialNode> nodes, DateTimeOffset now, out string? problem)
+    {
+        var replicas = nodes.GroupBy(static node => node.Datacenter, StringComparer.Ordinal)
+            .OrderBy(static datacenter => datacenter.Key, StringComparer.Ordinal)
+            .FirstOrDefault(static datacenter => datacenter.Count() is >= 2 and <= ReplicaLayout.ReplicasPerDatacenterMax)
+            ?.OrderBy(static node => node.Name, StringComparer.Ordinal).ToList();
+        var words = new QuorumWords { Replicas = $"{replicas?[0].Datacenter}:{replicas?.Count}", Read = "ONE", Write = "ONE" };
+        if (replicas is null || !QuorumQuestion.TryParse(words, out var question, out _))
+        {
+            problem = $"This needs a data centre with 2 to {ReplicaLayout.ReplicasPerDatacenterMax} nodes.";
+            return null;
+        }
+
+        return Make(question!, nodes, TrialLimits.TrialsWithCut, now, out problem) is { } plan
+            ? plan with { Writers = [replicas[^1]], Readers = replicas[..^1], CutOff = replicas[^1].Name }
+            : null;
     }
 
     public string InsertOf(int id) => string.Create(CultureInfo.InvariantCulture, $"INSERT INTO {Keyspace}.t (id, v) VALUES ({id}, {id})");

@@ -29,7 +29,7 @@ public enum TrialPhase
 /// <param name="Sentence">The state as display text.</param>
 /// <param name="Problem">What went wrong; null if nothing did.</param>
 /// <param name="Done">The number of completed steps in the current phase.</param>
-/// <param name="Delays">The delays most recently measured by any trial; null if never measured.</param>
+/// <param name="Delays">The delays that this trial has measured; null if it has measured none.</param>
 /// <param name="Result">The results so far of the current or last trial; null if there is none, or if it only measured delays.</param>
 public sealed record TrialSnapshot(TrialPhase Phase, string Sentence, string? Problem, int Done, int Total, TrialDelays? Delays, TrialResult? Result)
 {
@@ -53,6 +53,8 @@ public sealed record TrialDelays(DateTimeOffset MeasuredAt, int Samples, IReadOn
 /// <param name="Seen">That fraction as a function of the time since the acknowledgement.</param>
 /// <param name="Predicted">The prediction from the delays measured just before; null if there were none.</param>
 /// <param name="ReadsElsewhere">Whether every read had a different coordinator than its write.</param>
+/// <param name="StaleReads">The number of the successful pairs whose read missed the write.</param>
+/// <param name="CutOff">The node that was cut off from the others meanwhile; null for none.</param>
 public sealed record TrialResult(
     string N,
     string W,
@@ -65,7 +67,9 @@ public sealed record TrialResult(
     IReadOnlyList<TrialSeen> Seen,
     TrialLatency Write,
     TrialLatency Read,
-    DelayReport? Predicted);
+    DelayReport? Predicted,
+    int StaleReads,
+    string? CutOff);
 
 /// <param name="Milliseconds">The average time since the acknowledgement.</param>
 /// <param name="Trials">The number of samples. The point's standard error is at most 0.5/√trials.</param>

@@ -13,30 +13,38 @@ namespace Coterie.WebConsole.Quorum.Trial;
 /// </summary>
 internal sealed class TrialRun : IDisposable
 {
+    private const string TooSlow = "it took too long";
+
     private static readonly double[] Percentiles = [.5, .9, .95, .99];
 
     private readonly TrialPlan _plan;
     private readonly ClusterQueries _queries;
+    private readonly TrialCut? _cut;
     private readonly Predictions _predictions;
     private readonly TimeProvider _time;
     private readonly TrialRoster _roster;
     private readonly TrackedLock _gate = new();
     private readonly CancellationTokenSource _stopping = new();
+    private readonly List<string> _problems = [];
     private TrialPhase _phase = TrialPhase.Preparing;
     private TrialTally _tally = new();
     private Prediction? _prediction;
     private int _total;
     private int _next;
     private bool _tried;
-    private string? _problem;
+    private bool _stopped;
 
-    public TrialRun(TrialPlan plan, ClusterQueries queries, Predictions predictions, TimeProvider time)
+    /// <param name="cut">Null unless the plan cuts a node off.</param>
+    public TrialRun(TrialPlan plan, ClusterQueries queries, TrialCut? cut, Predictions predictions, TimeProvider time)
     {
-        (_plan, _queries, _predictions, _time) = (plan, queries, predictions, time);
+        (_plan, _queries, _cut, _predictions, _time) = (plan, queries, cut, predictions, time);
         _roster = new TrialRoster(plan.Writers, plan.Readers);
     }
 
-    /// <summary>The measured delays; null before the measurement, or if it failed.</summary>
+    /// <summary>The role that started the trial; null if authentication is off.</summary>
+    public required string? Role { get; init; }
+
+    /// <summary>The measured delays; null before the measurement, or if it failed or was stopped.</summary>
     public MeasuredDelays? Measured { get; private set; }
 
     public bool IsActive
@@ -55,6 +63,9 @@ internal sealed class TrialRun : IDisposable
     /// <summary>Call only after the run has finished.</summary>
     public void Dispose() => _stopping.Dispose();
 
+    /// <summary>The first step, before <see cref="WorkAsync"/>. It cannot be cancelled, so that the keyspace is not left behind.</summary>
+    public Task<QueryProblem?> CreateKeyspaceAsync() => DefineAsync(_plan.KeyspaceDefinition, CancellationToken.None);
+
     public async Task WorkAsync()
     {
         // The caller may be a page. Yield to the thread pool, so that the trial never waits for the page's Blazor dispatcher.
@@ -62,18 +73,16 @@ internal sealed class TrialRun : IDisposable
         var lanes = Enumerable.Range(0, TrialLimits.Lanes).Select(_ => new TrialLane(_queries, _time, _roster.Lose)).ToList();
         try
         {
-            if (await DefineAsync())
+            await RemoveLeftoversAsync();
+            if (_problems.Count == 0 && await DefineAsync(_plan.TableDefinition, _stopping.Token) is null)
             {
-                await MeasureAsync(lanes);
-                if (_plan.Trials > 0 && !_stopping.IsCancellationRequested)
-                {
-                    await TryAsync(lanes);
-                }
+                await AskAllAsync(lanes, TrialLimits.WarmUp);
+                await (_cut is null ? MeasureAndTryAsync(lanes) : TryWithCutAsync(lanes, _cut));
             }
         }
         catch (OperationCanceledException) when (_stopping.IsCancellationRequested)
         {
-            // Stopped while the keyspace was being created.
+            // The sentence says that it was stopped.
         }
         catch (Exception e) when (e is not OperationCanceledException)
         {
@@ -81,6 +90,8 @@ internal sealed class TrialRun : IDisposable
         }
         finally
         {
+            // A stop that arrives later has stopped nothing.
+            _stopped = _stopping.IsCancellationRequested;
             Enter(TrialPhase.Removing, 0);
             foreach (var lane in lanes)
             {
@@ -92,7 +103,7 @@ internal sealed class TrialRun : IDisposable
         }
     }
 
-    public TrialView Look(MeasuredDelays? delays)
+    public TrialView Look()
     {
         using (_gate.Enter())
         {
@@ -100,80 +111,92 @@ internal sealed class TrialRun : IDisposable
             var (done, total) = _phase == TrialPhase.Trying || (_phase == TrialPhase.Done && _tried)
                 ? (_tally.Done, _plan.Trials)
                 : _phase == TrialPhase.Measuring ? (Math.Min(_tally.Done, _total), _total) : (0, 0);
-            var problem = string.Join(' ', new[] { _problem, _roster.Problem }.OfType<string>());
+            var problem = string.Join(' ', _problems.Concat([_roster.Problem, _cut?.Problem]).OfType<string>());
             var snapshot = new TrialSnapshot(
                 _phase,
-                TrialSentence.Of(_phase, _plan, result, _stopping.IsCancellationRequested),
+                TrialSentence.Of(_phase, _plan, result, Measured is not null, _stopped),
                 problem.Length == 0 ? null : problem,
                 done,
                 total,
-                delays?.Report,
+                Measured?.Report,
                 result);
-            return new TrialView(snapshot, result is { Trials: > 0 } ? Curves() : null);
+            return new TrialView(snapshot, result is { Trials: > 0, CutOff: null } ? Curves() : null, _plan.Question);
         }
     }
 
-    private async Task<bool> DefineAsync()
+    private async Task<QueryProblem?> DefineAsync(string statement, CancellationToken cancellationToken)
     {
-        await RemoveLeftoversAsync();
-        foreach (var statement in _plan.Definitions)
+        var problem = (await _queries.AskAsync(new QueryRequest(statement), cancellationToken)).Problem;
+        if (problem is not null)
         {
-            if ((await _queries.AskAsync(new QueryRequest(statement), _stopping.Token)).Problem is { } problem)
-            {
-                Note($"The keyspace cannot be created: {problem.Message}");
-                return false;
-            }
+            Note($"The keyspace cannot be created: {problem.Message}");
         }
 
-        return true;
+        return problem;
     }
 
-    private async Task MeasureAsync(List<TrialLane> lanes)
+    private Task AskAllAsync(List<TrialLane> lanes, int count) =>
+        RunAsync(TrialPhase.Measuring, lanes, count, TrialLimits.MeasuringMax, id => Step(id, TrialSide.All, TrialSide.All, 0));
+
+    private async Task MeasureAndTryAsync(List<TrialLane> lanes)
     {
-        await RunAsync(TrialPhase.Measuring, lanes, TrialLimits.WarmUp, TrialLimits.MeasuringMax, id => Step(id, TrialSide.All, TrialSide.All, 0));
-        if (_stopping.IsCancellationRequested)
+        // The warm-up may have lost every node, and then it alone knows why.
+        var earlier = _tally.LastProblem;
+        await AskAllAsync(lanes, TrialLimits.Measurements);
+        var now = _time.GetUtcNow();
+        if (_tally.Delays(now.ToString("HH:mm:ss 'UTC'", CultureInfo.InvariantCulture)) is { } model)
         {
-            return;
+            var report = new TrialDelays(now, _tally.Samples, Report(_tally.WriteTrips()), Report(_tally.ReadTrips()));
+            Measured = new MeasuredDelays(model, report);
+        }
+        else
+        {
+            Note($"The delays cannot be measured because not every replica answers ({_tally.LastProblem ?? earlier ?? TooSlow}).");
         }
 
-        await RunAsync(TrialPhase.Measuring, lanes, TrialLimits.Measurements, TrialLimits.MeasuringMax, id => Step(id, TrialSide.All, TrialSide.All, 0));
-        using (_gate.Enter())
+        if (_plan.Trials > 0)
         {
-            var now = _time.GetUtcNow();
-            if (_tally.Delays(now.ToString("HH:mm:ss 'UTC'", CultureInfo.InvariantCulture)) is { } model)
-            {
-                Measured = new MeasuredDelays(model, new TrialDelays(now, _tally.Samples, Report(_tally.WriteTrips()), Report(_tally.ReadTrips())));
-            }
-            else if (!_stopping.IsCancellationRequested)
-            {
-                _problem ??= $"The delays cannot be measured because not every replica answers ({_tally.LastProblem ?? "it took too long"}).";
-            }
+            var asked = _plan.Question with { Dead = NodeSet.Empty, RemoteMilliseconds = 0 };
+            _prediction = Measured is { } measured ? _predictions.Of(asked with { Delays = measured.Model }) : null;
+            await TryAsync(lanes, _prediction?.Report.Curve[^1].Milliseconds ?? 10);
         }
     }
 
-    private async Task TryAsync(List<TrialLane> lanes)
+    /// <summary>Tries the setting during a cut. There is no prediction, since the model has no cuts.</summary>
+    private async Task TryWithCutAsync(List<TrialLane> lanes, TrialCut cut)
     {
-        var asked = _plan.Question with { Dead = NodeSet.Empty, RemoteMilliseconds = 0 };
-        _prediction = Measured is { } measured ? _predictions.Of(asked with { Delays = measured.Model }) : null;
-        var end = _prediction?.Report.Curve[^1].Milliseconds ?? 10;
-        _tried = true;
-        await RunAsync(TrialPhase.Trying, lanes, _plan.Trials, TrialLimits.TryingMax, id => Step(id, _plan.Write, _plan.Read, TrialPlan.WaitOf(id, end)));
+        if (_tally.Whole > 0 && _tally.FailuresInARow == 0)
+        {
+            await cut.DuringAsync(() => TryAsync(lanes, 0));
+        }
+        else
+        {
+            Note($"No node was cut off, because not every replica answers ({_tally.LastProblem ?? TooSlow}).");
+        }
     }
+
+    /// <param name="end">The longest wait between a write and its read, in milliseconds.</param>
+    private Task TryAsync(List<TrialLane> lanes, double end) => RunAsync(
+        TrialPhase.Trying, lanes, _plan.Trials, TrialLimits.TryingMax, id => Step(id, _plan.Write, _plan.Read, TrialPlan.WaitOf(id, end)));
 
     private TrialStep? Step(int id, TrialSide write, TrialSide read, double wait) => _roster.Pick(id) is { } nodes
         ? new TrialStep(nodes.Writer, nodes.Reader, _plan.InsertOf(id), _plan.SelectOf(id), write, read, TimeSpan.FromMilliseconds(wait))
         : null;
 
+    /// <exception cref="OperationCanceledException">The trial was stopped.</exception>
     private async Task RunAsync(TrialPhase phase, List<TrialLane> lanes, int count, TimeSpan most, Func<int, TrialStep?> step)
     {
+        _stopping.Token.ThrowIfCancellationRequested();
         var first = Begin(phase, count);
         using var late = new CancellationTokenSource(most, _time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(late.Token, _stopping.Token);
         var began = _time.GetTimestamp();
         await Task.WhenAll(lanes.Select(lane => RunAsync(lane, first, count, began, step, either.Token)));
-        if (late.IsCancellationRequested && phase == TrialPhase.Trying)
+        _stopping.Token.ThrowIfCancellationRequested();
+        if (phase == TrialPhase.Trying && _tally.Done < count)
         {
-            Note($"The trial was stopped after {most.TotalSeconds:0} s.");
+            Note(late.IsCancellationRequested ? $"The trial was stopped after {most.TotalSeconds:0} s."
+                : $"The trial was stopped because its requests keep failing. {_tally.LastProblem}".TrimEnd());
         }
     }
 
@@ -212,7 +235,7 @@ internal sealed class TrialRun : IDisposable
     {
         using (_gate.Enter())
         {
-            (_phase, _total, _tally) = (phase, count, new TrialTally());
+            (_phase, _total, _tally, _tried) = (phase, count, new TrialTally(), phase == TrialPhase.Trying);
             return _next = Math.Max(_next, 0) + TrialLimits.Lanes;
         }
     }
@@ -223,17 +246,7 @@ internal sealed class TrialRun : IDisposable
         using (_gate.Enter())
         {
             _tally.Add(outcome);
-            if (_tally.FailuresInARow < TrialLimits.FailuresInARowMax)
-            {
-                return true;
-            }
-
-            if (_phase == TrialPhase.Trying)
-            {
-                _problem = $"The trial was stopped because {TrialLimits.FailuresInARowMax} requests in a row failed. {_tally.LastProblem}";
-            }
-
-            return false;
+            return _tally.FailuresInARow < TrialLimits.FailuresInARowMax;
         }
     }
 
@@ -249,7 +262,10 @@ internal sealed class TrialRun : IDisposable
     {
         using (_gate.Enter())
         {
-            _problem ??= problem;
+            if (!_problems.Contains(problem))
+            {
+                _problems.Add(problem);
+            }
         }
     }
 
@@ -258,7 +274,8 @@ internal sealed class TrialRun : IDisposable
     {
         if ((await _queries.AskAsync(new QueryRequest(_plan.Removal), CancellationToken.None)).Problem is { } problem)
         {
-            Note($"The keyspace {_plan.Keyspace} could not be dropped ({problem.Message.TrimEnd('.')}). The next trial will drop it, or you can run: {_plan.Removal}");
+            Note($"The keyspace {_plan.Keyspace} could not be dropped ({problem.Message.TrimEnd('.')}). "
+                + $"A trial that starts {TrialLimits.LeftoverAge.TotalMinutes:0} minutes later drops it, or you can run: {_plan.Removal}");
         }
     }
 
@@ -288,7 +305,9 @@ internal sealed class TrialRun : IDisposable
             _tally.Seen(),
             new TrialLatency(Report(writes.AtCoordinator), Report(writes.AtConsole)),
             new TrialLatency(Report(reads.AtCoordinator), Report(reads.AtConsole)),
-            _prediction?.Report);
+            _prediction?.Report,
+            _tally.StaleReads,
+            _plan.CutOff);
     }
 
     private TrialCurves Curves()

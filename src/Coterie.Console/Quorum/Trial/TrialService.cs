@@ -1,42 +1,56 @@
 using Coterie.Host.Admin;
-using Coterie.Quorum;
 using Coterie.Quorum.Staleness;
+using Coterie.WebConsole.Access;
+using Coterie.WebConsole.Lab;
 using Coterie.WebConsole.Query;
 
 namespace Coterie.WebConsole.Quorum.Trial;
 
+/// <summary>Plans a trial for the cluster's nodes, or returns null and says why it cannot.</summary>
+internal delegate TrialPlan? TrialPlanner(IReadOnlyList<TrialNode> nodes, DateTimeOffset now, out string? problem);
+
 /// <summary>
-/// Runs at most one quorum trial at a time. A trial continues when its page is closed, and always ends within two minutes. Nothing runs
-/// between trials.
+/// Runs at most one quorum trial at a time. A trial continues when its page is closed, and ends within two minutes, unless a node that
+/// it has cut off cannot be connected again. Nothing runs between trials.
 /// </summary>
 internal sealed class TrialService(ConsoleCluster cluster, Predictions predictions, TimeProvider time) : IAsyncDisposable
 {
     private readonly AdminClient _admin = new(TimeSpan.FromSeconds(2));
     private readonly SemaphoreSlim _starting = new(1, 1);
     private TrialRun? _run;
-    private MeasuredDelays? _measured;
+    private DelayModel? _measured;
     private Task _work = Task.CompletedTask;
     private bool _ending;
 
-    public DelayModel? Measured => Delays?.Model;
+    public DelayModel? Measured => Volatile.Read(ref _run)?.Measured?.Model ?? Volatile.Read(ref _measured);
 
-    private MeasuredDelays? Delays => Volatile.Read(ref _run)?.Measured ?? Volatile.Read(ref _measured);
-
-    public TrialView Look() => Volatile.Read(ref _run)?.Look(Delays) ?? TrialView.Nothing;
+    public TrialView Look() => Volatile.Read(ref _run)?.Look() ?? TrialView.Nothing;
 
     /// <param name="queries">Runs the trial's statements with the user's credentials.</param>
-    public async Task<string?> StartAsync(ClusterQueries queries, QuorumQuestion question, int trials, CancellationToken cancellationToken)
+    /// <param name="lab">Null unless the plan cuts a node off.</param>
+    public async Task<TrialRefusal?> StartAsync(
+        Visitor visitor, ClusterQueries queries, ILabNodes? lab, TrialPlanner planner, CancellationToken cancellationToken)
     {
         if (!await _starting.WaitAsync(TimeSpan.Zero, cancellationToken))
         {
-            return "Another trial is being started.";
+            return new TrialRefusal("Another trial is being started.");
         }
 
         try
         {
-            return _run is { IsActive: true } ? "A trial is already running. Only one can run at a time."
-                : _ending ? "The console is shutting down."
-                : await BeginAsync(queries, question, trials, cancellationToken);
+            if (_ending || _run is { IsActive: true })
+            {
+                return new(_ending ? "The console is shutting down." : "A trial is already running. Only one can run at a time.");
+            }
+
+            var (nodes, problem) = await NodesAsync(cancellationToken);
+            if (nodes is null || planner(nodes, time.GetUtcNow(), out problem) is not { } plan)
+            {
+                return new TrialRefusal(problem!);
+            }
+
+            var cut = plan.CutOff is { } node ? new TrialCut(lab!, node, time) : null;
+            return await BeginAsync(new TrialRun(plan, queries, cut, predictions, time) { Role = visitor.Credentials?.User });
         }
         finally
         {
@@ -44,11 +58,17 @@ internal sealed class TrialService(ConsoleCluster cluster, Predictions predictio
         }
     }
 
-    public string? Stop()
+    /// <summary>Stops the trial for its own role or an operator. No node can check that: the trial uses its starter's credentials.</summary>
+    public TrialRefusal? Stop(Visitor visitor)
     {
-        if (_run is not { IsActive: true } run)
+        if (Volatile.Read(ref _run) is not { IsActive: true } run)
         {
-            return "No trial is running.";
+            return new TrialRefusal("No trial is running.");
+        }
+
+        if (!visitor.IsOperator && visitor.Credentials?.User != run.Role)
+        {
+            return new TrialRefusal("Another role started this trial. Only that role or a superuser can stop it.", IsForbidden: true);
         }
 
         run.Stop();
@@ -71,35 +91,29 @@ internal sealed class TrialService(ConsoleCluster cluster, Predictions predictio
         _starting.Dispose();
     }
 
-    private async Task<string?> BeginAsync(ClusterQueries queries, QuorumQuestion question, int trials, CancellationToken cancellationToken)
+    private async Task<TrialRefusal?> BeginAsync(TrialRun run)
     {
-        var (nodes, unreachable) = await NodesAsync(cancellationToken);
-        if (nodes is null)
+        // The keyspace comes first, so that a role that may not create one does not replace the results that others see.
+        if (await run.CreateKeyspaceAsync() is { Code: "Unauthorized" } denied)
         {
-            return unreachable;
+            run.Dispose();
+            return new TrialRefusal($"A trial needs a keyspace of its own. {denied.Message.TrimEnd('.')}.", IsForbidden: true);
         }
 
-        if (TrialPlan.Make(question, nodes, trials, time.GetUtcNow(), out var problem) is not { } plan)
-        {
-            return problem;
-        }
-
-        _measured = Delays;
-        var run = new TrialRun(plan, queries, predictions, time);
-        var last = Interlocked.Exchange(ref _run, run);
-        last?.Dispose();
+        _measured = Measured;
+        Interlocked.Exchange(ref _run, run)?.Dispose();
         _work = run.WorkAsync();
         return null;
     }
 
-    private async Task<(IReadOnlyList<TrialNode>? Nodes, string Problem)> NodesAsync(CancellationToken cancellationToken)
+    private async Task<(IReadOnlyList<TrialNode>? Nodes, string? Problem)> NodesAsync(CancellationToken cancellationToken)
     {
         var problem = "This console is not connected to a cluster.";
         foreach (var node in cluster.Nodes)
         {
             try
             {
-                return (TrialNode.Of(await _admin.GetAsync(node.Admin, "/api/status", AdminJson.Default.StatusReport, cancellationToken), cluster), "");
+                return (TrialNode.Of(await _admin.GetAsync(node.Admin, "/api/status", AdminJson.Default.StatusReport, cancellationToken), cluster), null);
             }
             catch (IOException e)
             {
@@ -109,16 +123,4 @@ internal sealed class TrialService(ConsoleCluster cluster, Predictions predictio
 
         return (null, problem);
     }
-}
-
-/// <summary>Gives one user access to the shared trials, with that user's credentials.</summary>
-internal sealed class VisitorTrials(TrialService service, ClusterQueries queries) : ITrialService
-{
-    public DelayModel? Measured => service.Measured;
-
-    public TrialView Look() => service.Look();
-
-    public Task<string?> StartAsync(QuorumQuestion question, int trials, CancellationToken cancellationToken) => service.StartAsync(queries, question, trials, cancellationToken);
-
-    public string? Stop() => service.Stop();
 }

@@ -42,7 +42,9 @@ internal sealed class TrialTally
 
     public TrialLatencies Reads() => new(Sorted(static one => one.Read!.Value.AtCoordinator), Sorted(static one => one.Read!.Value.Milliseconds));
 
-    public double SeenShare => _whole.Count == 0 ? 0 : (double)_whole.Count(static one => one.Read!.Value.HasRow) / _whole.Count;
+    public int StaleReads => _whole.Count(static one => !one.Read!.Value.HasRow);
+
+    public double SeenShare => Whole == 0 ? 0 : (double)(Whole - StaleReads) / Whole;
 
     /// <summary>
     /// Returns the fraction of reads that saw their write, by time since the write. Steps are grouped by that time into buckets of equal

@@ -14,19 +14,28 @@ internal sealed class FakeTrialService : ITrialService
 
     public TrialView Shown { get; set; } = TrialView.Nothing;
 
-    public string? Refusal { get; set; }
+    public TrialRefusal? Refusal { get; set; }
+
+    public bool HasLab { get; set; }
 
     public List<string> Asked { get; } = [];
 
     public TrialView Look() => Shown;
 
-    public Task<string?> StartAsync(QuorumQuestion question, int trials, CancellationToken cancellationToken)
+    public Task<TrialRefusal?> StartAsync(QuorumQuestion question, int trials, CancellationToken cancellationToken)
     {
         Asked.Add($"{question.Read.Text} {question.Write.Text} {trials}");
         return Task.FromResult(Refusal);
     }
 
-    public string? Stop()
+    public Task<TrialRefusal?> StartStaleReadAsync(CancellationToken cancellationToken)
+    {
+        Asked.Add("stale");
+        Shown = Trials.Look(TrialPhase.Done);
+        return Task.FromResult(Refusal);
+    }
+
+    public TrialRefusal? Stop()
     {
         Asked.Add("stop");
         return Refusal;
@@ -61,8 +70,8 @@ internal static class Trials
         var percentiles = new[] { .5, .9, .95, .99 }.Select(share => new PercentileReport(share, share * 10)).ToList();
         var result = new TrialResult(
             "3", "1", "1", 100, 2, 0, true, tally.SeenShare, tally.Seen(),
-            new TrialLatency(percentiles, percentiles), new TrialLatency(percentiles, percentiles), prediction.Report);
-        var snapshot = new TrialSnapshot(phase, "90 % of 100 reads saw the preceding write.", null, 50, 100, new TrialDelays(DateTimeOffset.UnixEpoch, 9, percentiles, percentiles), result);
-        return new TrialView(snapshot, new TrialCurves([new ChartPoint(0, 0), new ChartPoint(10, 1)], [new ChartPoint(0, 0), new ChartPoint(10, 1)], 10, prediction.Latency));
+            new TrialLatency(percentiles, percentiles), new TrialLatency(percentiles, percentiles), prediction.Report, tally.StaleReads, null);
+        var snapshot = new TrialSnapshot(phase, "N = 3, W = 1, R = 1: 10 stale reads out of 100.", null, 50, 100, new TrialDelays(DateTimeOffset.UnixEpoch, 9, percentiles, percentiles), result);
+        return new TrialView(snapshot, new TrialCurves([new ChartPoint(0, 0), new ChartPoint(10, 1)], [new ChartPoint(0, 0), new ChartPoint(10, 1)], 10, prediction.Latency), Question());
     }
 }

@@ -38,6 +38,7 @@ public sealed class TrialApiTests : IAsyncLifetime
     [InlineData("?n=0", "N must be from 1")]
     [InlineData("?n=3&r=9", "R must be from 1 to 3")]
     [InlineData("?trials=many", "trials must be a number from 0 to 5000, not 'many'")]
+    [InlineData("?N=3&R=9&Trials=1", "R must be from 1 to 3")]
     [InlineData("?color=red", "there is no parameter 'color'")]
     [InlineData("?model=cluster", "the delays of this cluster are not known")]
     public async Task An_invalid_query_is_refused_with_a_reason(string query, string why)
@@ -58,6 +59,14 @@ public sealed class TrialApiTests : IAsyncLifetime
         Assert.Equal((HttpStatusCode.OK, "Idle"), (status, (string)answer["phase"]!));
         (status, answer) = await AskAsync("DELETE", "", await _console.TokenAsync());
         Assert.Equal((HttpStatusCode.Conflict, "No trial is running."), (status, (string)answer["problem"]!));
+    }
+
+    [Fact]
+    public async Task A_stale_read_needs_the_token_of_a_page_and_a_lab()
+    {
+        Assert.Equal(HttpStatusCode.Forbidden, (await AskAsync("POST", "/stale-read", null)).Status);
+        var (status, answer) = await AskAsync("POST", "/stale-read", await _console.TokenAsync());
+        Assert.Equal((HttpStatusCode.Conflict, "Only the console of coterie dev can cut a node off."), (status, (string)answer["problem"]!));
     }
 
     [Fact]

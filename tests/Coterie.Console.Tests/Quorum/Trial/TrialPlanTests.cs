@@ -13,7 +13,7 @@ public sealed class TrialPlanTests
     {
         var plan = Plan(Trials.Question("2", "1", "QUORUM"), Trials.Nodes("east", "east", "east"))!;
 
-        Assert.Equal("CREATE KEYSPACE coterie_trial_1700000000000 WITH replication = {'class': 'NetworkTopologyStrategy', 'east': 2}", plan.Definitions[0]);
+        Assert.Equal("CREATE KEYSPACE coterie_trial_1700000000000 WITH replication = {'class': 'NetworkTopologyStrategy', 'east': 2}", plan.KeyspaceDefinition);
         Assert.Equal(3, plan.Writers.Count);
         Assert.Equal((new TrialSide(ConsistencyLevel.Quorum, 0), new TrialSide(ConsistencyLevel.Quorum, 1)), (plan.Write, plan.Read));
         Assert.Equal("DROP KEYSPACE IF EXISTS coterie_trial_1700000000000", plan.Removal);
@@ -26,7 +26,7 @@ public sealed class TrialPlanTests
 
         Assert.Equal("node1", Assert.Single(plan.Writers).Name);
         Assert.Equal(["node2", "node3"], plan.Readers.Select(static node => node.Name));
-        Assert.Contains("'dc1': 1, 'dc2': 2", plan.Definitions[0], StringComparison.Ordinal);
+        Assert.Contains("'dc1': 1, 'dc2': 2", plan.KeyspaceDefinition, StringComparison.Ordinal);
     }
 
     [Theory]
