@@ -12,7 +12,7 @@ namespace Coterie.WebConsole.Access;
 
 /// <summary>
 /// The in-memory store of login sessions. A session ends after 12 hours, after an hour with no open page, or when the console stops. It
-/// ends within two minutes if its role is dropped, may not log in, or gets another password.
+/// ends within two minutes if its role is dropped, may not log in, gets another password, or is no longer a superuser.
 /// </summary>
 internal sealed partial class Sessions(ConsoleCluster cluster, FirstNode first, IDataProtectionProvider protection, TimeProvider time, ILogger<Sessions> log)
 {
@@ -77,7 +77,9 @@ internal sealed partial class Sessions(ConsoleCluster cluster, FirstNode first, 
 
             // The check ignores the request's cancellation. Otherwise a client could avoid every check by disconnecting early.
             var (self, problem) = await AskAsync(session.Credentials, session.From, CancellationToken.None);
-            if (problem is { IsRefusal: true })
+
+            // A superuser's open pages hold the lab, which no node guards, so they must close when the role is demoted.
+            if (problem is { IsRefusal: true } || (session.IsSuperuser && self is { Superuser: false }))
             {
                 End(id);
                 return null;

@@ -212,6 +212,18 @@ public sealed class ConsoleAccessTests : IAsyncLifetime
         Assert.Equal(HttpStatusCode.Unauthorized, (await SendAsync("GET", "/api/schema", cookie: cookie)).Status);
     }
 
+    /// <summary>Otherwise an open page would keep the lab, which checks the role only when it opens.</summary>
+    [Fact]
+    public async Task A_session_ends_when_its_role_is_no_longer_a_superuser()
+    {
+        var server = new CqlServer(_guarded.Cql) { Credentials = GuardedNode.Credentials("root") };
+        await NodeClient.ExecuteAsync(server, "CREATE ROLE sue WITH LOGIN = true AND SUPERUSER = true AND PASSWORD = 'sue'", Cancel);
+        var cookie = CookieOf((await LogInAsync("sue", "sue", "")).Headers);
+        await NodeClient.ExecuteAsync(server, "ALTER ROLE sue WITH SUPERUSER = false", Cancel);
+        _time.Pass(TimeSpan.FromMinutes(1));
+        Assert.Equal(HttpStatusCode.Unauthorized, (await SendAsync("GET", "/api/schema", cookie: cookie)).Status);
+    }
+
     /// <summary>Otherwise a client that disconnects once a minute would keep its session for the maximum lifetime.</summary>
     [Fact]
     public async Task Disconnecting_during_a_role_check_does_not_extend_the_session()
