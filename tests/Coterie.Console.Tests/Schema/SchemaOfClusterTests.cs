@@ -1,7 +1,6 @@
 using System.Net;
 using System.Text.Json.Nodes;
 using Bunit;
-using Coterie.Processes.Fixtures;
 using Coterie.WebConsole.Access;
 using Coterie.WebConsole.Pages;
 using Coterie.WebConsole.Query;
