@@ -83,7 +83,8 @@ internal sealed class RepairRuns(RepairParts parts, PairComparer comparer, Cance
         }
         catch (OperationCanceledException)
         {
-            // The node is stopping.
+            // Without a failure, a comparison that was cut short would be reported as complete.
+            run.Parts().Where(static part => !part.IsDone).ToList().ForEach(static part => part.Failure = "the node is stopping");
         }
         catch (Exception exception)
         {

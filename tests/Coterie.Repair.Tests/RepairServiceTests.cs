@@ -35,6 +35,16 @@ public sealed class RepairServiceTests
         Assert.IsType<BrokenInvariantException>(broken);
     }
 
+    [Fact]
+    public async Task A_run_that_ends_because_the_node_stops_reports_a_failure()
+    {
+        await using var service = Create(new Broken(new OperationCanceledException()), static _ => { });
+
+        var run = await RunAsync(service);
+
+        Assert.Equal("the node is stopping", Assert.Single(run.Parts()).Failure);
+    }
+
     private static async Task<RepairRun> RunAsync(RepairService service)
     {
         var run = new RepairRun(null, null, dryRun: false);
