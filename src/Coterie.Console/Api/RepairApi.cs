@@ -195,7 +195,7 @@ internal static class RepairApi
         "403" => "The page token is missing or wrong, or the role may not do this",
         "404" => "There is no such table or node",
         "409" => "It cannot be done; the answer says why",
-        _ => "A node does not answer",
+        _ => "A node does not answer, or two replicas could not be compared",
     };
 
     private static JsonObject DescribeChange(string id, string summary, JsonTypeInfo answer, params JsonNode[] parameters)

@@ -8,7 +8,7 @@ public sealed partial class RepairPage
     private static readonly TimeSpan Pace = TimeSpan.FromSeconds(1);
 
     private readonly CancellationTokenSource _leaving = new();
-    private RepairOverview _overview = RepairOverview.Nothing;
+    private RepairOverview? _overview;
     private bool _hasLab;
     private DivergenceLab? _lab;
     private TreeComparison? _comparison;

@@ -2,10 +2,11 @@ using Microsoft.AspNetCore.Components;
 
 namespace Coterie.WebConsole.Repair;
 
-/// <summary>A component that runs one action at a time, shows the action's error, and cancels the action when the user leaves the page.</summary>
+/// <summary>A component that runs one action at a time, keeps its error, and cancels it when the user leaves the page.</summary>
 public abstract class BusyPart : ComponentBase, IDisposable
 {
     private readonly CancellationTokenSource _leaving = new();
+    private string? _place;
 
     protected BusyPart()
     {
@@ -25,15 +26,23 @@ public abstract class BusyPart : ComponentBase, IDisposable
         GC.SuppressFinalize(this);
     }
 
-    private protected async Task BusyAsync(Func<Task> what)
+    /// <summary>The value of <c>aria-disabled</c>. A button that is really disabled would lose the focus.</summary>
+    private protected string Disabled(bool also = false) => Busy || also ? "true" : "false";
+
+    /// <summary>The last action's error, if the action was started at this place.</summary>
+    private protected string? ProblemAt(string place) => _place == place ? Problem : null;
+
+    private protected Task BusyAsync(Func<Task> what) => BusyAsync("", what);
+
+    /// <param name="place">Names the buttons beside which an error belongs.</param>
+    private protected async Task BusyAsync(string place, Func<Task> what)
     {
         if (Busy)
         {
             return;
         }
 
-        Busy = true;
-        Problem = null;
+        (Busy, _place, Problem) = (true, place, null);
         StateHasChanged();
         try
         {

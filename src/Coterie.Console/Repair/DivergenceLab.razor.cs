@@ -1,4 +1,5 @@
 using Coterie.Host.Admin.Trees;
+using Coterie.WebConsole.Cluster;
 using Coterie.WebConsole.Query;
 using Microsoft.AspNetCore.Components;
 
@@ -7,8 +8,11 @@ namespace Coterie.WebConsole.Repair;
 /// <summary>Shows the row that the lab last made diverge, before and after its repair, and which mechanism repaired it. Refreshes with the overview.</summary>
 public sealed partial class DivergenceLab
 {
-    private RepairLabState _state = new(null, false);
-    private RepairDivergence? _watched;
+    private const string Caught = "caught";
+
+    /// <summary>The difference whose row was read last. A new one is shown only once its row has been read.</summary>
+    private RepairDivergence? _shown;
+    private bool _canStart;
     private IReadOnlyList<RowCopy> _copies = [];
     private string? _caughtBy;
     private bool _making;
@@ -28,12 +32,27 @@ public sealed partial class DivergenceLab
     [Parameter]
     public EventCallback<ComparedReplicas> Diverged { get; set; }
 
-    private string CatchSentence => _state.Divergence is not { } divergence ? "" : (_isEqual, divergence.Net) switch
+    /// <summary>The row's replicas that do not answer. The lab knows of a kill before the overview does.</summary>
+    private List<string> Away => _shown is not { } divergence ? [] :
+    [
+        .. divergence.Others.Append(divergence.Node).Where(name =>
+            (_canStart && name == divergence.Node) || !Overview.Nodes.Any(node => node.Name == name && node.Answers)),
+    ];
+
+    private string Title => (_isEqual, Away) switch
+    {
+        (true, _) => "They are equal again",
+        (false, _) => "They differ",
+        (_, []) => "They cannot be compared",
+        (_, var away) => $"{ClusterText.List(away)} {(away.Count == 1 ? "is" : "are")} away",
+    };
+
+    private string CatchSentence => _shown is not { } divergence ? "" : (_isEqual, divergence.Net) switch
     {
         (true, RepairNet.Hints) => $"{divergence.Node} is back, and the hint has delivered the write that it missed.",
-        (true, _) => _caughtBy ?? "The background comparison of the Merkle trees found the row and repaired it.",
-        (null, RepairNet.Hints) => $"The write waits as a hint until {divergence.Node} is back.",
-        (null, _) => "The row cannot be compared until all of its replicas answer.",
+        (true, _) => _caughtBy ?? "The row has been repaired: by a comparison of the Merkle trees, unless a read came first.",
+        (null, RepairNet.Hints) when Away.Contains(divergence.Node) => $"The write waits as a hint until {divergence.Node} is back.",
+        (null, _) => "The row cannot be read from all of its replicas.",
         (_, RepairNet.Hints) => "The hint is on its way.",
         (_, RepairNet.ReadRepair) => $"Only {divergence.Node} has the newer coffee. What will a read return?",
         _ => "Nobody reads the row, so only the trees can find it. They are compared every minute, or you can do it now.",
@@ -42,7 +61,7 @@ public sealed partial class DivergenceLab
     /// <summary>Handles a completed repair of a table, whichever component started it.</summary>
     public async Task RepairedAsync(RepairOutcome outcome)
     {
-        _caughtBy ??= outcome.RowsSent > 0 ? "The trees led to the row, and only that row was sent." : null;
+        _caughtBy ??= outcome.RowsSent > 0 ? "The trees led to the row, and only rows that differ were sent." : null;
         await WatchAsync();
     }
 
@@ -53,23 +72,23 @@ public sealed partial class DivergenceLab
 
     private async Task WatchAsync()
     {
-        _state = Lab.Look();
-        if (_state.Divergence is not { } divergence || (_isEqual == true && _watched == divergence))
+        (var divergence, _canStart) = Lab.Look();
+        if (divergence is null || IsSettled(divergence))
         {
             return;
-        }
-
-        if (_watched != divergence)
-        {
-            (_watched, _copies, _isEqual, _caughtBy) = (divergence, [], false, null);
         }
 
         var rows = await Task.WhenAll(divergence.Others.Select(other =>
             Trees.RowAsync(
                 RepairLab.Table, Overview.IdOf(other), Overview.IdOf(divergence.Node), "partition", divergence.Partition, Leaving)));
-        if (_watched != divergence || _isEqual == true)
+        if (Lab.Look().Divergence != divergence || IsSettled(divergence))
         {
             return;
+        }
+
+        if (_shown != divergence)
+        {
+            (_shown, _copies, _caughtBy) = (divergence, [], null);
         }
 
         _isEqual = rows.Any(static row => row.Answer is null) ? null : rows.All(static row => row.Answer!.Equal);
@@ -80,10 +99,12 @@ public sealed partial class DivergenceLab
         }
     }
 
+    private bool IsSettled(RepairDivergence divergence) => _shown == divergence && _isEqual == true;
+
     private RowCopy Copy(string node, RowVersionReport? now) =>
         _copies.FirstOrDefault(copy => copy.Node == node) is { } known ? known with { Now = now } : new RowCopy(node, now, now);
 
-    private Task DivergeAsync(RepairNet net) => BusyAsync(async () =>
+    private Task DivergeAsync(RepairNet net) => BusyAsync(net.ToString(), async () =>
     {
         _making = true;
         StateHasChanged();
@@ -100,13 +121,13 @@ public sealed partial class DivergenceLab
         if (Problem is null)
         {
             _presses++;
-            await Diverged.InvokeAsync(Replicas(_state.Divergence!));
+            await Diverged.InvokeAsync(Replicas(Lab.Look().Divergence!));
         }
     });
 
-    private Task StartAsync() => BusyAsync(async () => Problem = await Lab.StartAsync());
+    private Task StartAsync() => _canStart ? BusyAsync(Caught, async () => Problem = await Lab.StartAsync()) : Task.CompletedTask;
 
-    private Task ReadAsync() => BusyAsync(async () =>
+    private Task ReadAsync() => BusyAsync(Caught, async () =>
     {
         var reply = await Lab.ReadAsync(Leaving);
         Problem = reply.Problem;
@@ -120,5 +141,5 @@ public sealed partial class DivergenceLab
         _presses++;
     });
 
-    private Task CompareAsync() => BusyAsync(() => Compare.InvokeAsync(Replicas(_state.Divergence!)));
+    private Task CompareAsync() => BusyAsync(Caught, () => Compare.InvokeAsync(Replicas(_shown!)));
 }

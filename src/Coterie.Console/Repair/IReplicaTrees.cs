@@ -16,5 +16,6 @@ internal interface IReplicaTrees
     Task<RepairReply<RowReport>> RowAsync(TableName table, string left, string right, string which, string hex, CancellationToken cancellationToken);
 
     /// <summary>Compares all of the table's replicas immediately, and sends each the rows that it is missing.</summary>
+    /// <returns>An outcome only if every node took part and every pair of replicas was compared.</returns>
     Task<RepairReply<RepairOutcome>> RepairAsync(TableName table, CancellationToken cancellationToken);
 }

@@ -46,9 +46,9 @@ internal sealed class RepairLab(ILabNodes nodes, ClusterQueries queries, IReplic
 
         if (nodes.Places.FirstOrDefault(place => nodes.StateOf(place.Name) != LabProcess.Running) is { } away)
         {
-            return nodes.StateOf(away.Name) is LabProcess.SlowDisk or LabProcess.WrongClock
-                ? $"{away.Name} has a fault. End it in the lab first."
-                : $"{away.Name} is not running. Start it first.";
+            return nodes.StateOf(away.Name) == LabProcess.Dead
+                ? $"{away.Name} is not running. Start it first."
+                : $"{away.Name} has a fault. End it in the lab first.";
         }
 
         await PrepareAsync(cancellationToken);

@@ -1,4 +1,6 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Text.Json.Serialization;
+using Coterie.Host.Admin;
 using Coterie.Host.Admin.Trees;
 using Coterie.WebConsole.Query;
 
@@ -16,6 +18,11 @@ public sealed record RepairOverview(IReadOnlyList<RepairNode> Nodes, IReadOnlyLi
     public string IdOf(string name) => Nodes.FirstOrDefault(node => node.Name == name)?.Id ?? "";
 
     public string NameOf(string id) => Nodes.FirstOrDefault(node => node.Id == id)?.Name ?? id;
+
+    /// <summary>Replaces the node ids in a node's message with names.</summary>
+    [return: NotNullIfNotNull(nameof(message))]
+    public string? Named(string? message) =>
+        message is null ? null : TablePairs.Named(message, Nodes.ToDictionary(static node => node.Id, static node => node.Name));
 }
 
 /// <param name="Answers">Whether the node replied. If not, its details come from other nodes.</param>
@@ -35,9 +42,8 @@ public sealed record RepairTable(string Keyspace, string Name, int Pairs, double
 /// <param name="For">The node that missed the writes.</param>
 public sealed record RepairHints(string At, string For, long Count, long Bytes, double OldestSeconds);
 
-/// <summary>The result of repairing a table.</summary>
-/// <param name="Problems">Messages about nodes that did not take part, and pairs that could not be compared.</param>
-public sealed record RepairOutcome(long RangesCompared, long RowsRead, long RowsDifferent, long RowsSent, double Seconds, IReadOnlyList<string> Problems);
+/// <summary>The result of a repair that has compared all replicas of a table.</summary>
+public sealed record RepairOutcome(long RangesCompared, long RowsRead, long RowsDifferent, long RowsSent, double Seconds);
 
 /// <summary>The mechanism that is to repair a difference: hints, read repair or Merkle trees.</summary>
 public enum RepairNet

@@ -2,6 +2,7 @@ using System.Text.Json.Serialization.Metadata;
 using Coterie.Host.Admin;
 using Coterie.Host.Admin.Trees;
 using Coterie.WebConsole.Access;
+using Coterie.WebConsole.Cluster;
 
 namespace Coterie.WebConsole.Repair;
 
@@ -12,6 +13,8 @@ namespace Coterie.WebConsole.Repair;
 /// <param name="visitor">The user with whose credentials rows are read and repaired.</param>
 internal sealed class ReplicaTrees(ConsoleCluster cluster, ReplicaStatuses statuses, Visitor visitor, TimeProvider time) : IReplicaTrees, IDisposable
 {
+    private const string NoCluster = "This console is not connected to a cluster.";
+
     private static readonly TimeSpan RepairTimeout = TimeSpan.FromMinutes(2);
 
     private readonly AdminClient _admin = new(TimeSpan.FromSeconds(15), visitor.Credentials);
@@ -37,7 +40,8 @@ internal sealed class ReplicaTrees(ConsoleCluster cluster, ReplicaStatuses statu
         var started = time.GetTimestamp();
         var peers = new List<RepairPeer>();
         var problems = new List<string>();
-        foreach (var (name, target) in (await statuses.AskAsync()).Nodes)
+        var (nodes, reports) = await statuses.AskAsync();
+        foreach (var (name, target) in nodes)
         {
             RepairProgress? last = null;
             try
@@ -60,19 +64,23 @@ internal sealed class ReplicaTrees(ConsoleCluster cluster, ReplicaStatuses statu
             peers.AddRange(last?.Peers ?? []);
         }
 
+        var outcome = new RepairOutcome(
+            peers.Sum(static peer => peer.RangesCompared),
+            peers.Sum(static peer => peer.RowsRead),
+            peers.Sum(static peer => peer.RowsDifferent),
+            peers.Sum(static peer => peer.RowsSent),
+            time.GetElapsedTime(started).TotalSeconds);
         problems.AddRange(peers.Select(static peer => peer.Failure).OfType<string>().Distinct());
-        return new RepairReply<RepairOutcome>(
-            new RepairOutcome(
-                peers.Sum(static peer => peer.RangesCompared),
-                peers.Sum(static peer => peer.RowsRead),
-                peers.Sum(static peer => peer.RowsDifferent),
-                peers.Sum(static peer => peer.RowsSent),
-                time.GetElapsedTime(started).TotalSeconds,
-                problems),
-            null);
+        return nodes.Count == 0 ? RepairReply<RepairOutcome>.Refused(NoCluster, 503)
+            : problems.Count == 0 ? new RepairReply<RepairOutcome>(outcome, null)
+            : RepairReply<RepairOutcome>.Refused(RepairOverviews.Of(cluster.Nodes, reports).Named(Failure(outcome, problems)), 503);
     }
 
     public void Dispose() => _admin.Dispose();
+
+    private static string Failure(RepairOutcome outcome, List<string> problems) =>
+        $"The repair failed after sending {ClusterText.Count(outcome.RowsSent, "row", "rows")}, so the replicas may still differ. "
+        + string.Join(' ', problems.Select(static problem => $"{problem.TrimEnd('.')}."));
 
     private static string Two(string left, string right) => $"left={Uri.EscapeDataString(left)}&right={Uri.EscapeDataString(right)}";
 
@@ -95,6 +103,6 @@ internal sealed class ReplicaTrees(ConsoleCluster cluster, ReplicaStatuses statu
             }
         }
 
-        return RepairReply<T>.Refused(cluster.Nodes.Count == 0 ? "This console is not connected to a cluster." : "No node answers.", 503);
+        return RepairReply<T>.Refused(cluster.Nodes.Count == 0 ? NoCluster : "No node answers.", 503);
     }
 }

@@ -1,3 +1,4 @@
+using System.Globalization;
 using Coterie.Host.Admin;
 using Coterie.Host.Admin.Trees;
 using Coterie.WebConsole.Schema;
@@ -11,12 +12,18 @@ namespace Coterie.WebConsole.Repair;
 /// </summary>
 public sealed partial class TreeComparison
 {
+    private const string Form = "form";
+    private const string Steps = "steps";
+    private const string Rows = "rows";
+
     private string _tableText = "";
     private string _left = "";
     private string _right = "";
+
+    /// <summary>What the result is about. The form may have been changed since.</summary>
+    private (TableName Table, string Left, string Right)? _compared;
     private TreeDescent? _descent;
     private DateTimeOffset _asked;
-    private TableName? _table;
     private RowReport? _row;
     private RowReport? _rowAfter;
     private RepairOutcome? _outcome;
@@ -46,7 +53,17 @@ public sealed partial class TreeComparison
 
     private bool HasNoPairs => !_hasDefault && Overview.Tables.Count == Overview.TablesTotal;
 
-    private bool AreReplicasMissing => Overview.Tables.Any(static table => table.WhyNoPairs == TablePairs.NodesSilent);
+    private bool AreReplicasMissing =>
+        Overview.Nodes.Count == 0 || Overview.Tables.Any(static table => table.WhyNoPairs == TablePairs.NodesSilent);
+
+    private string Subject => _compared is not var (table, left, right) ? "" : string.Create(
+        CultureInfo.InvariantCulture,
+        $"{table} on {Overview.NameOf(left)} and {Overview.NameOf(right)}, last compared at {_asked:HH:mm:ss} UTC.");
+
+    /// <summary>The parts that the next step can enter, if there is more than one.</summary>
+    private IEnumerable<int> Choices => _descent?.Last.Parts.Index().Where(static part => !part.Item.Equal).ToList() is { Count: > 1 } parts
+        ? parts.Select(static part => part.Index)
+        : [];
 
     public Task CompareAsync(ComparedReplicas replicas)
     {
@@ -69,21 +86,26 @@ public sealed partial class TreeComparison
         }
     }
 
+    private static string Describe(RepairOutcome outcome) => string.Create(
+        CultureInfo.InvariantCulture,
+        $"Repaired in {outcome.Seconds:0.0} s: {outcome.RangesCompared:N0} ranges compared, {outcome.RowsRead:N0} rows read, "
+            + $"{outcome.RowsDifferent:N0} different, {outcome.RowsSent:N0} sent.");
+
     private RowCopy[] Copies(RowReport found) =>
     [
-        new(Overview.NameOf(_descent!.Last.LeftNode), found.Left, (_rowAfter ?? found).Left),
-        new(Overview.NameOf(_descent.Last.RightNode), found.Right, (_rowAfter ?? found).Right),
+        new(Overview.NameOf(_compared!.Value.Left), found.Left, (_rowAfter ?? found).Left),
+        new(Overview.NameOf(_compared.Value.Right), found.Right, (_rowAfter ?? found).Right),
     ];
 
-    private void Reset() => (_descent, _row, _rowAfter, _outcome, Problem) = (null, null, null, null, null);
+    private void Reset() => (_compared, _descent, _row, _rowAfter, _outcome, Problem) = (null, null, null, null, null, null);
 
     /// <summary>An error belongs to the input that caused it.</summary>
     private void Forget() => Problem = null;
 
-    private Task CompareAsync() => BusyAsync(async () =>
+    private Task CompareAsync() => BusyAsync(Form, async () =>
     {
         Reset();
-        if (!TableName.TryParse(_tableText, out _table))
+        if (!TableName.TryParse(_tableText, out var table))
         {
             Problem = "Enter a table as keyspace.table.";
             return;
@@ -95,29 +117,40 @@ public sealed partial class TreeComparison
             return;
         }
 
-        var reply = await LookAsync(_left, _right, null, null);
-        Problem = reply.Problem;
-        _descent = reply.Answer is { } whole ? TreeDescent.Begin(whole) : null;
-        await ShowFirstRowAsync();
+        var pair = (table, _left, _right);
+        if (await LookAsync(pair, null) is { } whole)
+        {
+            (_compared, _descent) = (pair, TreeDescent.Begin(whole));
+            await ShowFirstRowAsync();
+        }
     });
 
-    private Task<RepairReply<TreeReport>> LookAsync(string left, string right, string? lower, string? upper)
+    /// <summary>Compares a part, or the whole table. If that fails, it sets the problem and returns null.</summary>
+    private async Task<TreeReport?> LookAsync((TableName Table, string Left, string Right) pair, TreePartReport? part)
     {
-        _asked = Time.GetUtcNow();
-        return Trees.CompareAsync(_table!, left, right, lower, upper, Leaving);
+        var asked = Time.GetUtcNow();
+        var reply = await Trees.CompareAsync(pair.Table, pair.Left, pair.Right, part?.Lower, part?.Upper, Leaving);
+        Problem = reply.Problem;
+        _asked = reply.Answer is null ? _asked : asked;
+        return reply.Answer;
     }
 
-    private Task DownAsync() => BusyAsync(async () =>
+    /// <summary>Reads a row from both replicas. If that fails, it sets the problem and returns null.</summary>
+    private async Task<RowReport?> ReadRowAsync(string id)
     {
-        if (_descent is not { Next: { } next } descent)
-        {
-            return;
-        }
-
-        var reply = await LookAsync(descent.Last.LeftNode, descent.Last.RightNode, next.Lower, next.Upper);
+        var (table, left, right) = _compared!.Value;
+        var reply = await Trees.RowAsync(table, left, right, "key", id, Leaving);
         Problem = reply.Problem;
-        _descent = reply.Answer is { } part ? descent.Down(part) : descent;
-        await ShowFirstRowAsync();
+        return reply.Answer;
+    }
+
+    private Task DownAsync() => _descent is not { Next: { } next } descent ? Task.CompletedTask : BusyAsync(Steps, async () =>
+    {
+        if (await LookAsync(_compared!.Value, next) is { } part)
+        {
+            _descent = descent.Down(part);
+            await ShowFirstRowAsync();
+        }
     });
 
     /// <summary>Ends a step. At a leaf, it shows the first row that differs.</summary>
@@ -131,33 +164,30 @@ public sealed partial class TreeComparison
         _steps++;
     }
 
-    private void Up() => (_descent, _row, _rowAfter, Problem) = (_descent?.Up(), null, null, null);
-
-    private Task ShowAsync(string id) => BusyAsync(() => ShowRowAsync(id));
-
-    private async Task ShowRowAsync(string id)
+    private void Up()
     {
-        var reply = await Trees.RowAsync(_table!, _descent!.Last.LeftNode, _descent.Last.RightNode, "key", id, Leaving);
-        Problem = reply.Problem;
-        (_row, _rowAfter) = (reply.Answer, null);
+        if (!Busy && _descent is { Levels.Count: > 1 } descent)
+        {
+            (_descent, _row, _rowAfter, Problem) = (descent.Up(), null, null, null);
+        }
     }
 
-    private Task RepairAsync() => BusyAsync(async () =>
+    private Task ShowAsync(string id) => BusyAsync(Rows, () => ShowRowAsync(id));
+
+    private async Task ShowRowAsync(string id) => (_row, _rowAfter) = (await ReadRowAsync(id), null);
+
+    /// <summary>Repairs the table and compares again. What cannot be compared again is removed, since it may no longer be true.</summary>
+    private Task RepairAsync() => _compared is not { } pair ? Task.CompletedTask : BusyAsync(Steps, async () =>
     {
-        var reply = await Trees.RepairAsync(_table!, Leaving);
-        (_outcome, Problem) = (reply.Answer, reply.Problem);
-        if (_descent is { } descent && _row is { } row)
-        {
-            _rowAfter = (await Trees.RowAsync(_table!, descent.Last.LeftNode, descent.Last.RightNode, "key", row.Id, Leaving)).Answer;
-        }
-
-        if (_descent is { } seen && (await LookAsync(seen.Last.LeftNode, seen.Last.RightNode, null, null)).Answer is { } whole)
-        {
-            _descent = TreeDescent.Begin(whole);
-        }
-
+        _outcome = null;
+        StateHasChanged();
+        var reply = await Trees.RepairAsync(pair.Table, Leaving);
+        var whole = await LookAsync(pair, null);
+        _rowAfter = whole is null || _row is null ? null : await ReadRowAsync(_row.Id);
+        (_descent, _row) = (whole is null ? null : TreeDescent.Begin(whole), _rowAfter is null ? null : _row);
+        (_outcome, Problem) = (reply.Answer, reply.Problem ?? Problem);
         _steps++;
-        if (reply.Answer is { } outcome && _table == RepairLab.Table)
+        if (reply.Answer is { } outcome && pair.Table == RepairLab.Table)
         {
             await Repaired.InvokeAsync(outcome);
         }

@@ -13,6 +13,11 @@ internal sealed class FakeTrees : IReplicaTrees
 
     public string? Problem { get; set; }
 
+    public string? RepairProblem { get; set; }
+
+    /// <summary>The fake awaits this task before it gives the overview.</summary>
+    public Task BeforeOverview { get; set; } = Task.CompletedTask;
+
     public int Repairs { get; private set; }
 
     public List<(string? Lower, string? Upper)> Asked { get; } = [];
@@ -23,7 +28,11 @@ internal sealed class FakeTrees : IReplicaTrees
         2,
         []);
 
-    public Task<RepairOverview> OverviewAsync() => Task.FromResult(Overview);
+    public async Task<RepairOverview> OverviewAsync()
+    {
+        await BeforeOverview;
+        return Overview;
+    }
 
     public Task<RepairReply<TreesReport>> PairsAsync(TableName table, CancellationToken cancellationToken) =>
         Task.FromResult(new RepairReply<TreesReport>(new TreesReport(table.Keyspace, table.Table, [], []), null));
@@ -38,6 +47,11 @@ internal sealed class FakeTrees : IReplicaTrees
 
     public Task<RepairReply<RowReport>> RowAsync(TableName table, string left, string right, string which, string hex, CancellationToken cancellationToken)
     {
+        if (Problem is { } problem)
+        {
+            return Task.FromResult(RepairReply<RowReport>.Refused(problem, 503));
+        }
+
         var old = new RowVersionReport(new string('a', 32), [new("note", "tea", "value", "1000000")], 0);
         var changed = new RowVersionReport(new string('b', 32), [new("note", "<i>coffee</i>", "value", "2000000")], 0);
         return Task.FromResult(new RepairReply<RowReport>(new RowReport(RowId, "note-0007", IsEqual, IsEqual ? changed : old, changed), null));
@@ -46,8 +60,13 @@ internal sealed class FakeTrees : IReplicaTrees
     public Task<RepairReply<RepairOutcome>> RepairAsync(TableName table, CancellationToken cancellationToken)
     {
         Repairs++;
+        if (RepairProblem is { } problem)
+        {
+            return Task.FromResult(RepairReply<RepairOutcome>.Refused(problem, 503));
+        }
+
         IsEqual = true;
-        return Task.FromResult(new RepairReply<RepairOutcome>(new RepairOutcome(3, 6, 1, 1, 0.5, []), null));
+        return Task.FromResult(new RepairReply<RepairOutcome>(new RepairOutcome(3, 6, 1, 1, 0.5), null));
     }
 }
 

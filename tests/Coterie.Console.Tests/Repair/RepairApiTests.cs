@@ -25,7 +25,9 @@ public sealed class RepairApiTests : IAsyncLifetime
         Assert.Equal((HttpStatusCode.OK, 0), (status, answer["nodes"]!.AsArray().Count));
         Assert.Equal((HttpStatusCode.ServiceUnavailable, "No node answers."), await ProblemAsync("GET", "/api/repair/tree?table=a.b&left=x&right=y", null));
         Assert.Equal((HttpStatusCode.ServiceUnavailable, "No node answers."), await ProblemAsync("GET", "/api/repair/row?table=a.b&left=x&right=y&key=00", null));
-        Assert.Equal(3, (await _console.SendAsync("POST", "/api/repair/run?table=a.b", await _console.TokenAsync())).Answer["problems"]!.AsArray().Count);
+        var (failed, why) = await ProblemAsync("POST", "/api/repair/run?table=a.b", await _console.TokenAsync());
+        Assert.Equal(HttpStatusCode.ServiceUnavailable, failed);
+        Assert.Matches("^The repair failed after sending 0 rows.*node1 did not take part.*node2 did not.*node3 did not", why);
     }
 
     [Theory]
@@ -64,11 +66,15 @@ public sealed class RepairApiTests : IAsyncLifetime
     [Fact]
     public async Task Divergence_cannot_be_injected_while_a_node_is_down()
     {
-        await _nodes.DoAsync("node2", LabAction.Pause, CancellationToken.None);
+        await _nodes.DoAsync("node2", LabAction.CutOff, CancellationToken.None);
+        Assert.Equal(
+            (HttpStatusCode.Conflict, "node2 has a fault. End it in the lab first."),
+            await ProblemAsync("POST", "/api/repair/lab/diverge?net=trees", await _console.TokenAsync()));
+        await _nodes.DoAsync("node2", LabAction.Kill, CancellationToken.None);
         Assert.Equal(
             (HttpStatusCode.Conflict, "node2 is not running. Start it first."),
             await ProblemAsync("POST", "/api/repair/lab/diverge?net=trees", await _console.TokenAsync()));
-        await _nodes.DoAsync("node2", LabAction.Resume, CancellationToken.None);
+        await _nodes.DoAsync("node2", LabAction.Start, CancellationToken.None);
         Assert.StartsWith("That could not be done: ", (await ProblemAsync("POST", "/api/repair/lab/diverge?net=trees", await _console.TokenAsync())).Problem, StringComparison.Ordinal);
         Assert.Null((await _console.SendAsync("GET", "/api/repair/lab", null)).Answer["divergence"]);
     }

@@ -196,7 +196,7 @@ public sealed class RepairPageTests : BunitContext
 
         Assert.Equal(1, _trees.Repairs);
         Assert.StartsWith("Repaired in 0.5 s: 3 ranges compared", page.Find("#outcome").TextContent, StringComparison.Ordinal);
-        Assert.Contains("only that row was sent", page.Find("#caught").TextContent, StringComparison.Ordinal);
+        Assert.Contains("The trees led to the row", page.Find("#caught").TextContent, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -246,7 +246,91 @@ public sealed class RepairPageTests : BunitContext
         _lab.Refusal = "Another action is still running.";
         var page = Open();
         page.Find("#diverge-trees").Click();
-        Assert.Equal(_lab.Refusal, page.Find("#lab-problem").TextContent);
+        Assert.Equal(_lab.Refusal, page.Find("#diverge-trees + .alert").TextContent);
+    }
+
+    [Fact]
+    public void A_failed_start_is_shown_beside_its_button()
+    {
+        Services.AddSingleton<IRepairLab>(_lab);
+        var page = Open();
+        page.Find("#diverge-hints").Click();
+        _lab.Refusal = "That could not be done: the disk is full.";
+
+        page.Find("#start").Click();
+
+        Assert.Equal(_lab.Refusal, Assert.Single(page.FindAll(".alert")).TextContent);
+        Assert.Single(page.FindAll(".caught .alert"));
+    }
+
+    [Fact]
+    public void A_failed_repair_leaves_no_earlier_success_and_no_row_that_could_not_be_read_again()
+    {
+        var page = Open();
+        page.Find("form").Submit();
+        page.Find("#down").Click();
+        page.Find("#repair").Click();
+        (_trees.RepairProblem, _trees.Problem) = ("The repair failed: id3 is down.", "id3 does not answer");
+
+        page.Find("#repair").Click();
+
+        Assert.Equal("The repair failed: node3 is down.", page.Find("#steps + .alert").TextContent);
+        Assert.Equal("", page.Find("#seen").TextContent);
+        Assert.Empty(page.FindAll("#outcome, .tree, .copies"));
+
+        (_trees.RepairProblem, _trees.Problem) = (null, null);
+        page.Find("#repair").Click();
+        Assert.Empty(page.FindAll(".alert"));
+        Assert.Equal(2, page.FindAll(".tree").Count);
+    }
+
+    [Fact]
+    public void A_result_names_what_was_compared_after_the_form_has_changed()
+    {
+        var page = Open();
+        page.Find("form").Submit();
+
+        page.Find("#table").Change("other.table");
+        page.Find("#right").Change("id2");
+
+        Assert.StartsWith("shop.cart on node1 and node3, last compared at ", page.Find("#as-of").TextContent, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Until_the_nodes_have_been_asked_the_page_says_nothing_about_them()
+    {
+        var asked = new TaskCompletionSource();
+        _trees.BeforeOverview = asked.Task;
+        var page = Open();
+        Assert.Empty(page.FindAll(".alert, #no-trees"));
+
+        asked.SetResult();
+        page.WaitForAssertion(() => Assert.Equal("No hints are waiting.", page.Find("#hints").TextContent));
+    }
+
+    [Fact]
+    public void A_replica_that_does_not_answer_is_named_and_nothing_is_said_about_its_hints_or_its_row()
+    {
+        Services.AddSingleton<IRepairLab>(_lab);
+        var page = Open();
+        page.Find("#diverge-read").Click();
+
+        _trees.Problem = "id1 does not answer";
+        _trees.Overview = _trees.Overview with { Nodes = [new("id1", "node1", false, false), .. _trees.Overview.Nodes.Skip(1)] };
+
+        page.WaitForAssertion(() => Assert.Equal("node1 is away", page.Find("#caught-title").TextContent));
+        Assert.Equal("No hints are waiting on the nodes that answer.", page.Find("#hints").TextContent);
+        Assert.Empty(page.FindAll(".copies"));
+    }
+
+    [Fact]
+    public void A_page_that_did_not_see_the_repair_does_not_claim_to_know_what_did_it()
+    {
+        Services.AddSingleton<IRepairLab>(_lab);
+        Open().Find("#diverge-read").Click();
+        _trees.IsEqual = true;
+
+        Assert.EndsWith("unless a read came first.", Render<RepairPage>().Find("#caught").TextContent, StringComparison.Ordinal);
     }
 
     /// <summary>Each replica's name, followed by its values and their marks.</summary>

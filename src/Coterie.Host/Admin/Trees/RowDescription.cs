@@ -1,6 +1,8 @@
 using System.Buffers;
 using System.Buffers.Binary;
 using System.Globalization;
+using System.Security.Cryptography;
+using Coterie.Model.Counters;
 using Coterie.Model.Keys;
 using Coterie.Model.Rows;
 using Coterie.Model.Schema;
@@ -15,6 +17,8 @@ internal static class RowDescription
 {
     public const int CellsMax = 100;
     public const int TextMax = 300;
+
+    private const int IdBytesMax = 32;
 
     /// <exception cref="MalformedDataException">The bytes are not a key of the table.</exception>
     public static string KeyOf(TableSchema table, byte[] key)
@@ -37,36 +41,37 @@ internal static class RowDescription
         });
     }
 
+    /// <param name="now">Decides which cells have expired.</param>
     /// <exception cref="MalformedDataException">The bytes are not a valid row.</exception>
-    public static RowVersionReport VersionOf(TableSchema table, byte[] key, byte[] row)
+    public static RowVersionReport VersionOf(TableSchema table, byte[] key, byte[] row, DateTimeOffset now)
     {
         var cells = new List<RowCellReport>();
         var leftOut = 0;
+        var seconds = now.ToUnixTimeSeconds();
         var reader = new RowReader(row);
         if (!reader.RowDeletion.IsNone)
         {
-            cells.Add(new RowCellReport("everything written earlier", null, "deletion", Text(reader.RowDeletion.Timestamp)));
+            cells.Add(new("everything written earlier", null, "deletion", Text(reader.RowDeletion.Timestamp)) { Id = "-deletion" });
         }
 
         if (reader.HasMarker)
         {
-            cells.Add(new RowCellReport("the row itself", null, "marker", Text(reader.Marker.Timestamp)));
+            var kind = reader.Marker.IsLive(seconds) ? "marker" : "expired";
+            cells.Add(new("the row itself", null, kind, Text(reader.Marker.Timestamp)) { Id = "-marker" });
         }
 
         while (reader.MoveNext())
         {
-            if (CellOf(table, reader) is not { } cell)
+            foreach (var cell in CellsOf(table, reader, seconds))
             {
-                continue;
-            }
-
-            if (cells.Count == CellsMax)
-            {
-                leftOut++;
-            }
-            else
-            {
-                cells.Add(cell);
+                if (cells.Count == CellsMax)
+                {
+                    leftOut++;
+                }
+                else
+                {
+                    cells.Add(cell);
+                }
             }
         }
 
@@ -74,38 +79,81 @@ internal static class RowDescription
         return new RowVersionReport(hash.ToString("x32", CultureInfo.InvariantCulture), cells, leftOut);
     }
 
-    private static RowCellReport? CellOf(TableSchema table, in RowReader reader)
+    private static List<RowCellReport> CellsOf(TableSchema table, in RowReader reader, long nowSeconds)
     {
-        var id = reader.Column;
-        var column = table.Statics.Concat(table.Regulars).FirstOrDefault(column => column.Id == id);
-        var name = column?.Name ?? $"a dropped column ({id.Value})";
-        return reader.Part switch
+        var number = reader.Column;
+        var column = table.Statics.Concat(table.Regulars).FirstOrDefault(column => column.Id == number);
+        var name = column?.Name ?? $"a dropped column ({number.Value})";
+        var id = number.Value.ToString("x4", CultureInfo.InvariantCulture);
+        if (reader.Part == RowPart.SimpleColumn)
         {
-            RowPart.Collection when reader.CollectionDeletion.IsNone => null,
-            RowPart.Collection => new RowCellReport($"{name}, all earlier contents", null, "deletion", Text(reader.CollectionDeletion.Timestamp)),
-            RowPart.Element => ElementOf(name, column?.Type, reader),
-            _ => Cell(name, column?.Type, reader.Cell),
-        };
+            return [Cell(name, column?.Type, reader.Cell, reader.Cell.Value, nowSeconds) with { Id = id }];
+        }
+
+        if (reader.Part == RowPart.Element)
+        {
+            var (label, type) = ElementOf(column, reader.ElementKey);
+
+            // A set stores each element as a key without a value.
+            var value = column?.Type is SetType ? reader.ElementKey : reader.Cell.Value;
+            return [Cell(name + label, type, reader.Cell, value, nowSeconds) with { Id = $"{id}/{IdOf(reader.ElementKey)}" }];
+        }
+
+        List<RowCellReport> cells = [];
+        if (!reader.CollectionDeletion.IsNone)
+        {
+            cells.Add(new($"{name}, all earlier contents", null, "deletion", Text(reader.CollectionDeletion.Timestamp)) { Id = id });
+        }
+
+        if (column is { IsCounter: true } && SumOf(name, reader) is { } sum)
+        {
+            cells.Add(sum with { Id = $"{id}/" });
+        }
+
+        return cells;
     }
 
-    private static RowCellReport ElementOf(string name, CqlType? type, in RowReader reader) => type switch
+    /// <summary>Returns what follows the column's name in an element's name, and the type of the element's value.</summary>
+    private static (string Label, CqlType? Type) ElementOf(ColumnSchema? column, ReadOnlySpan<byte> key) => column?.Type switch
     {
-        MapType map => Cell(Cut($"{name}[{Value(map.Key, reader.ElementKey)}]"), map.Value, reader.Cell),
-        SetType set => Cell(Cut($"{name}: {Value(set.Element, reader.ElementKey)}"), null, reader.Cell),
-        ListType list => Cell($"{name}[…]", list.Element, reader.Cell),
-        UserType user when BinaryPrimitives.ReadUInt16BigEndian(reader.ElementKey) is var place
-            && place < user.Fields.Length =>
-            Cell(Cut($"{name}.{user.Fields[place].Name}"), user.Fields[place].Type, reader.Cell),
-        _ => Cell(Cut($"{name}[0x{Convert.ToHexStringLower(reader.ElementKey)}]"), null, reader.Cell),
+        MapType map => ($"[{Value(map.Key, key)}]", map.Value),
+        SetType set => ($"[{Value(set.Element, key)}]", set.Element),
+        ListType list => ("[…]", list.Element),
+        UserType user when BinaryPrimitives.ReadUInt16BigEndian(key) is var place && place < user.Fields.Length =>
+            ($".{user.Fields[place].Name}", user.Fields[place].Type),
+        { } counter when column.IsCounter && key.Length == CounterElement.KeyBytes =>
+            ($", part {Convert.ToHexStringLower(key[^4..])}", counter),
+        _ => ($"[{Value(null, key)}]", null),
     };
 
-    private static RowCellReport Cell(string name, CqlType? type, Cell cell) => new(
-        name,
-        cell.Kind == CellKind.Tombstone ? null : type is null && cell.Value.IsEmpty ? null : Cut(Value(type, cell.Value)),
+    /// <summary>Adds up the parts of the counter at which the reader stands. Null if it has no live part.</summary>
+    private static RowCellReport? SumOf(string name, RowReader ahead)
+    {
+        var (sum, newest) = (0L, WriteTimestamp.None);
+        while (ahead.MoveNext() && ahead.Part == RowPart.Element)
+        {
+            if (ahead.Cell.Kind != CellKind.Tombstone)
+            {
+                sum = unchecked(sum + CounterElement.Read(ahead.Cell.Value));
+                newest = ahead.Cell.Timestamp.CompareTo(newest) > 0 ? ahead.Cell.Timestamp : newest;
+            }
+        }
+
+        return newest == WriteTimestamp.None ? null : new(name, sum.ToString(CultureInfo.InvariantCulture), "sum", Text(newest));
+    }
+
+    /// <summary>An element's key in hex. The end of a long key is replaced by a hash.</summary>
+    private static string IdOf(ReadOnlySpan<byte> key) => key.Length <= IdBytesMax
+        ? Convert.ToHexStringLower(key)
+        : Convert.ToHexStringLower([.. key[..IdBytesMax], .. SHA256.HashData(key)]);
+
+    private static RowCellReport Cell(string name, CqlType? type, Cell cell, ReadOnlySpan<byte> value, long nowSeconds) => new(
+        Cut(name),
+        cell.Kind == CellKind.Tombstone ? null : Cut(Value(type, value)),
         cell.Kind switch
         {
             CellKind.Plain => "value",
-            CellKind.Expiring => "expiring",
+            CellKind.Expiring => cell.IsLive(nowSeconds) ? "expiring" : "expired",
             _ => "tombstone",
         },
         Text(cell.Timestamp));
@@ -154,7 +202,8 @@ internal static class RowDescription
         return ValueText.Format(WireType.Read(ref reader), value.ToArray());
     }
 
-    private static string Cut(string text) => text.Length <= TextMax ? text : $"{text[..TextMax]}…";
+    private static string Cut(string text) =>
+        text.Length <= TextMax ? text : $"{text[..(char.IsLowSurrogate(text[TextMax]) ? TextMax - 1 : TextMax)]}…";
 
     private static string Text(WriteTimestamp timestamp) => timestamp.Microseconds.ToString(CultureInfo.InvariantCulture);
 }

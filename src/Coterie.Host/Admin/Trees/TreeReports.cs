@@ -66,9 +66,16 @@ public sealed record RowVersionReport(string Hash, IReadOnlyList<RowCellReport> 
 
 /// <param name="Name">The column name, with the element key for a collection; or a description of what was deleted.</param>
 /// <param name="Value">A CQL literal, truncated if long. Null if the cell has no value, as with a tombstone.</param>
-/// <param name="Kind">value, expiring, tombstone, marker or deletion.</param>
+/// <param name="Kind">value, expiring, expired, tombstone, marker, deletion, or sum for the total of a counter's parts.</param>
 /// <param name="Timestamp">Microseconds since 1970, as a string: many JSON parsers lose the last digits of 64-bit integers.</param>
-public sealed record RowCellReport(string Name, string? Value, string Kind, string Timestamp);
+public sealed record RowCellReport(string Name, string? Value, string Kind, string Timestamp)
+{
+    /// <summary>
+    /// Identifies the cell on every replica, which a name cannot: a list's elements have the same one. Ids sort in the order of the cells.
+    /// That of an element begins with its column's and a slash.
+    /// </summary>
+    public string Id { get; init; } = Name;
+}
 
 [JsonSourceGenerationOptions(JsonSerializerDefaults.Web)]
 [JsonSerializable(typeof(TreesReport))]

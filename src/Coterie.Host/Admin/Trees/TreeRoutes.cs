@@ -103,7 +103,8 @@ internal sealed class TreeRoutes(CoterieNode node, string datacenter)
         leaf.Different,
         [.. leaf.Rows.Select(row => new TreeRowReport(Hex(row.Key), RowDescription.KeyOf(table, row.Key), row.Left?.Newest, row.Right?.Newest))]);
 
-    private static RowVersionReport? Version(TableSchema table, byte[] key, byte[]? row) => row is null ? null : RowDescription.VersionOf(table, key, row);
+    private RowVersionReport? Version(TableSchema table, byte[] key, byte[]? row) =>
+        row is null ? null : RowDescription.VersionOf(table, key, row, node.Time.GetUtcNow());
 
     private static TreeHashReport Hash(RangeHash hash) =>
         new(hash.IsKnown ? hash.Hash.ToString("x32", CultureInfo.InvariantCulture) : null, hash.Count) { Estimated = hash.IsSummed };
