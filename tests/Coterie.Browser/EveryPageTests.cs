@@ -52,7 +52,7 @@ public sealed class EveryPageTests(ConsoleInBrowser console)
 
         await page.Page.GetByRole(AriaRole.Link, new() { Name = "three safety nets" }).ClickAsync();
         await Expect(page.Page.Locator(".guide #repair-is-automatic")).ToBeInViewportAsync();
-        await Expect(page.Page.Locator(".guide img")).Not.ToHaveJSPropertyAsync("naturalWidth", 0);
+        await Expect(page.Page.Locator(".guide img").First).Not.ToHaveJSPropertyAsync("naturalWidth", 0);
         await PageChecks.AreRightInBothThemesAsync(page, "guide", ConsoleInBrowser.PhoneWidth);
     }
 

@@ -17,10 +17,13 @@ internal static class GuideHtml
         new MarkdownPipelineBuilder().UsePipeTables().UseAutoIdentifiers(AutoIdentifierOptions.GitHub).DisableHtml().Build();
 
     /// <param name="page">One of <see cref="GuideFiles.Pages"/>.</param>
+    public static MarkdownDocument Parse(string page) => Markdown.Parse(GuideFiles.Read(page + GuideFiles.Markdown), Pipeline);
+
+    /// <inheritdoc cref="Parse"/>
     public static string Of(string page)
     {
         var path = page + GuideFiles.Markdown;
-        var document = Markdown.Parse(GuideFiles.Read(path), Pipeline);
+        var document = Parse(page);
         foreach (var link in document.Descendants<LinkInline>().ToList())
         {
             Resolve(link, new Uri($"file:///{path}"));

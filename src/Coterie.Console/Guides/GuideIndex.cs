@@ -16,6 +16,17 @@ internal static class GuideIndex
         ("Troubleshoot", "guide/troubleshooting", "Find out what is wrong, and what to do about it."),
     ];
 
+    /// <summary>The ideas of a leaderless database, each with the place that explains it.</summary>
+    public static IReadOnlyList<(string Title, string Address)> Ideas { get; } =
+    [
+        ("Quorums", "consistency"),
+        ("Stale reads", "consistency/stale-reads"),
+        ("Hints", "consistency/node-down"),
+        ("Read repair", "consistency/stale-reads#read-repair"),
+        ("Merkle trees", "guide/repair#merkle-trees"),
+        ("Tombstones", "consistency/deletes"),
+    ];
+
     /// <summary>All entry pages, grouped by task like the table in the README.</summary>
     public static IReadOnlyList<(string Title, string[] Pages)> Tasks { get; } =
     [
@@ -33,4 +44,8 @@ internal static class GuideIndex
         ("Understand the code", ["ARCHITECTURE", "GLOSSARY", "decisions/README", "formats"]),
         ("Change the code", ["HACKING", "simulation", "mutations", "notices"]),
     ];
+
+    /// <summary>Whether an address is that of a page for those who work on Coterie itself.</summary>
+    public static bool IsAboutCode(string address) => address[GuideFiles.Folder.Length..].Split('/', '#')[0]
+        is "ARCHITECTURE" or "decisions" or "formats" or "HACKING" or "simulation" or "mutations";
 }
