@@ -13,6 +13,7 @@ internal static class LabApi
 {
     public const string State = "/api/lab";
     public const string Stream = "/api/lab/stream";
+    public const string Check = "/api/lab/check";
     public const string Cart = "/api/lab/cart";
     public const string Regions = "/api/lab/regions";
     public const string Node = "/api/lab/nodes/{name}/{action}";
@@ -29,6 +30,7 @@ internal static class LabApi
         var cart = new Change(service, RunCartAsync);
         routes.MapPost(Stream, start.AnswerAsync);
         routes.MapDelete(Stream, stop.AnswerAsync);
+        routes.MapPost(Check, new Change(service, CheckAgainAsync).AnswerAsync);
         routes.MapPost(Node, act.AnswerAsync);
         routes.MapPost(Cart, cart.AnswerAsync);
         routes.MapPost(Regions, new Change(service, RunRegionsAsync).AnswerAsync);
@@ -59,6 +61,9 @@ internal static class LabApi
     }
 
     private static async Task<Refusal?> StopAsync(HttpContext context, ILabService service) => Conflict(await service.StopAsync());
+
+    private static async Task<Refusal?> CheckAgainAsync(HttpContext context, ILabService service) =>
+        Conflict(await service.CheckAgainAsync());
 
     private static async Task<Refusal?> RunCartAsync(HttpContext context, ILabService service) => Conflict(await service.RunCartAsync());
 
@@ -98,7 +103,11 @@ internal static class LabApi
                 OpenApiParts.Parameter(
                     "workload", "query", false, "What to write: plain rows (the default), shopping carts or an event log",
                     "plain", "carts", "events")),
-            ["delete"] = DescribeChange("stopWrites", "Stops writing, and checks that every acknowledged write is there", []),
+            ["delete"] = DescribeChange("stopWrites", "Stops writing, and begins to check that every acknowledged write is there", []),
+        };
+        paths[Check] = new JsonObject
+        {
+            ["post"] = DescribeChange("checkAgain", "Begins the check again, if it could not read all writes", []),
         };
         paths[Node] = new JsonObject
         {

@@ -14,7 +14,11 @@ public interface ILabService
 
     Task<string?> StartAsync(WorkloadKind workload);
 
+    /// <summary>Stops the writes, and begins the check that every acknowledged one is there.</summary>
     Task<string?> StopAsync();
+
+    /// <summary>Begins the check again, if it could not read all writes.</summary>
+    Task<string?> CheckAgainAsync();
 
     /// <param name="node">The name of one of <see cref="LabSnapshot.Nodes"/>.</param>
     Task<string?> DoAsync(string node, LabAction action);

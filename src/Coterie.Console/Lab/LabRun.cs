@@ -14,19 +14,23 @@ internal sealed class LabRun : IAsyncDisposable
     /// </summary>
     public const int Rate = 50;
 
+    private static readonly TimeSpan DropTimeout = TimeSpan.FromSeconds(30);
+
     private readonly TimeProvider _time;
     private readonly long _began;
-    private readonly IReadOnlyList<ConsoleNode> _places;
+    private readonly ILabNodes _nodes;
     private readonly CancellationTokenSource _writing = new();
     private readonly CancellationTokenSource _ending = new();
     private readonly List<LabFault> _faults = [];
     private Task _work = Task.CompletedTask;
     private TimeSpan? _stopped;
+    private bool _hasTables = true;
 
-    private LabRun(WorkloadKind workload, IReadOnlyList<ConsoleNode> places, TimeProvider time)
+    private LabRun(WorkloadKind workload, ILabNodes nodes, TimeProvider time)
     {
+        var places = nodes.Places;
         Workload = workload;
-        _places = places;
+        _nodes = nodes;
         _time = time;
         _began = time.GetTimestamp();
         var name = $"page_{workload.ToString().ToLowerInvariant()}_{time.GetUtcNow().ToUnixTimeMilliseconds()}";
@@ -54,16 +58,16 @@ internal sealed class LabRun : IAsyncDisposable
     public static async Task<LabRun> StartAsync(
         WorkloadKind workload, ILabNodes nodes, TimeProvider time, CancellationToken cancellationToken)
     {
-        var running = nodes.Places.Where(place => nodes.StateOf(place.Name) == LabProcess.Running).ToList();
+        var running = Running(nodes);
         if (running.Count == 0)
         {
             throw new IOException("no node is running");
         }
 
-        var run = new LabRun(workload, nodes.Places, time);
+        var run = new LabRun(workload, nodes, time);
         try
         {
-            await run.Streams.CreateTablesAsync(running.ConvertAll(static place => place.Cql), cancellationToken);
+            await run.Streams.CreateTablesAsync(running, cancellationToken);
             await run.Streams.ConnectedAsync(running.Count, cancellationToken);
         }
         catch
@@ -87,6 +91,16 @@ internal sealed class LabRun : IAsyncDisposable
         _faults.Add(new LabFault(node, what, led, Now));
     }
 
+    /// <summary>Takes back the node's open fault, which could not be injected.</summary>
+    public void Retract(string node)
+    {
+        _faults.RemoveAll(fault => fault.Node == node && fault.To is null);
+        if (_faults.FindLast(fault => fault.Node == node) is { Next: not null } before)
+        {
+            (before.To, before.Next) = (null, null);
+        }
+    }
+
     /// <summary>Records that the node serves clients again.</summary>
     public void Close(string node)
     {
@@ -105,6 +119,31 @@ internal sealed class LabRun : IAsyncDisposable
         _writing.Cancel();
     }
 
+    /// <summary>Repeats the check of the streams that could not be read, in the background.</summary>
+    public void CheckAgain() => _work = CheckAsync([.. Streams.All.Where(static stream => stream.Finding is { Unread: > 0 })]);
+
+    /// <summary>Drops the run's tables, unless a write was lost or should not be there: those stay to be inspected.</summary>
+    public async Task DropTablesAsync()
+    {
+        if (!_hasTables || Streams.All.Any(static stream => stream.Finding is { Lost: > 0 } or { Wrong: > 0 })
+            || Running(_nodes) is not [_, ..] running)
+        {
+            return;
+        }
+
+        using var maxWait = new CancellationTokenSource(DropTimeout, _time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(maxWait.Token, _ending.Token);
+        try
+        {
+            await Streams.DropTablesAsync(running, either.Token);
+            _hasTables = false;
+        }
+        catch (Exception e) when (e is IOException or CqlErrorException or OperationCanceledException)
+        {
+            // Tables that remain do not disturb later runs, which use other names.
+        }
+    }
+
     public async ValueTask DisposeAsync()
     {
         Stop();
@@ -115,26 +154,21 @@ internal sealed class LabRun : IAsyncDisposable
         _ending.Dispose();
     }
 
+    private static List<CqlServer> Running(ILabNodes nodes) =>
+        [.. nodes.Places.Where(place => nodes.StateOf(place.Name) == LabProcess.Running).Select(static place => place.Cql)];
+
     private async Task WorkAsync()
     {
         await Streams.RunAsync(_writing.Token);
-        var findings = await Task.WhenAll(Streams.All.Select(stream => stream.CheckAsync(_ending.Token)));
-        if (findings.All(static found => found.IsRight))
-        {
-            await DropAsync();
-        }
+        await CheckAsync(Streams.All);
     }
 
-    /// <summary>Drops the run's tables. Called only if verification passed, so that the tables of a failed run can be inspected.</summary>
-    private async Task DropAsync()
+    private async Task CheckAsync(IReadOnlyList<LabStream> streams)
     {
-        try
+        var findings = await Task.WhenAll(streams.Select(stream => stream.CheckAsync(_ending.Token)));
+        if (findings.All(static found => found.Unread == 0))
         {
-            await Streams.DropTablesAsync([.. _places.Select(static place => place.Cql)], _ending.Token);
-        }
-        catch (Exception e) when (e is IOException or CqlErrorException)
-        {
-            // Tables that remain do not disturb later runs, which use other names.
+            await DropTablesAsync();
         }
     }
 }

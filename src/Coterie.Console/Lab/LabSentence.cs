@@ -23,8 +23,8 @@ public static class LabSentence
     public static string Of(LabSnapshot lab) => lab.Phase switch
     {
         LabPhase.Writing => $"{Sick(lab)}{Writing(lab)}{Conditional(lab)}",
-        LabPhase.Checking => "The writes have stopped. Checking that every acknowledged write is there.",
-        LabPhase.Done => Found(lab),
+        LabPhase.Checking => $"The writes have stopped. Checking that every acknowledged write is there. {Away(lab)}".TrimEnd(),
+        LabPhase.Done => $"{Found(lab)}{Advice(lab)}",
         _ => $"{Sick(lab)}{Away(lab)}".TrimEnd() is { Length: > 0 } faults
             ? $"{faults} Start the writes to see what that costs."
             : "Start the writes. Then kill the leader.",
@@ -52,7 +52,7 @@ public static class LabSentence
             var calm = waits switch
             {
                 (false, false) when ConditionalWaits(lab) => "Both keyspaces take other writes.",
-                (false, false) => isAnySick ? "Both keyspaces keep taking writes." : "Both keyspaces take every write.",
+                (false, false) => isAnySick || HasFailedLately(lab) ? "Both keyspaces keep taking writes." : "Both keyspaces take every write.",
                 (false, true) => "Leader-based writes are waiting. Leaderless writes continue.",
                 (true, false) => "Leaderless writes are waiting. Leader-based writes continue.",
                 _ => "Both keyspaces are waiting.",
@@ -169,7 +169,7 @@ public static class LabSentence
 
     private static string Found(LabSnapshot lab)
     {
-        LabStreamReport[] streams = [lab.Leaderless, lab.LeaderBased, lab.Conditional];
+        var streams = lab.Streams();
         var findings = streams.Select(static stream => stream.Finding).OfType<LabFinding>().ToList();
         if (findings.Count < streams.Length)
         {
@@ -182,6 +182,12 @@ public static class LabSentence
             : $"Of {count} acknowledged writes, {findings.Sum(static one => one.Lost)} are lost, "
                 + $"{findings.Sum(static one => one.Unread)} could not be read, and {findings.Sum(static one => one.Wrong)} should not be there.";
     }
+
+    private static string Advice(LabSnapshot lab) =>
+        !lab.CanCheckAgain ? "" : lab.Nodes.Any(IsAway) ? " Bring the nodes back, then check again." : " Check again to read the rest.";
+
+    private static bool HasFailedLately(LabSnapshot lab) =>
+        lab.Streams().Any(stream => Missing(stream, Math.Max(0, lab.Seconds - LatelySeconds)) > 0);
 
     /// <summary>Names the leader, with a trailing space. The result is empty if no leader is known.</summary>
     private static string Leader(LabSnapshot lab)

@@ -14,6 +14,7 @@ namespace Coterie.WebConsole.Lab;
 internal sealed class LabService : ILabService, IAsyncDisposable
 {
     private const int CommandsMax = 16;
+    private const string StillChecking = "The last writes are still being checked.";
 
     private static readonly TimeSpan Pace = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(20);
@@ -104,28 +105,31 @@ internal sealed class LabService : ILabService, IAsyncDisposable
 
     public Task<string?> StartAsync(WorkloadKind workload) => AskAsync(async () =>
     {
-        if (_run?.Phase == LabPhase.Writing)
+        var last = _run;
+        if (last?.Phase is LabPhase.Writing or LabPhase.Checking)
         {
-            return "The writes are already running.";
-        }
-
-        if (_run is { } last)
-        {
-            SetRun(null, null);
-            await last.DisposeAsync();
+            return last.Phase == LabPhase.Writing ? "The writes are already running." : StillChecking;
         }
 
         using var maxWait = new CancellationTokenSource(StartTimeout, _time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(maxWait.Token, _ending.Token);
         try
         {
-            SetRun(await LabRun.StartAsync(workload, _nodes, _time, either.Token), null);
-            return null;
+            SetRun(await LabRun.StartAsync(workload, _nodes, _time, either.Token));
         }
         catch (Exception e) when (e is IOException or CqlErrorException or OperationCanceledException)
         {
             return $"The writes cannot start: {(e is OperationCanceledException ? "the cluster does not answer" : e.Message)}.";
         }
+
+        // The last run is given up only now, so that a failed start leaves its result, and its check can still be repeated.
+        if (last is not null)
+        {
+            await last.DropTablesAsync();
+            await last.DisposeAsync();
+        }
+
+        return null;
     });
 
     public Task<string?> StopAsync() => AskAsync(() =>
@@ -136,6 +140,18 @@ internal sealed class LabService : ILabService, IAsyncDisposable
         }
 
         Stop(null);
+        return Task.FromResult<string?>(null);
+    });
+
+    public Task<string?> CheckAgainAsync() => AskAsync(() =>
+    {
+        var lab = Look();
+        if (!lab.CanCheckAgain)
+        {
+            return Task.FromResult<string?>(lab.Phase == LabPhase.Checking ? StillChecking : "No check has left writes unread.");
+        }
+
+        _run!.CheckAgain();
         return Task.FromResult<string?>(null);
     });
 
@@ -277,6 +293,11 @@ internal sealed class LabService : ILabService, IAsyncDisposable
         {
             await _nodes.DoAsync(node, action, CancellationToken.None);
         }
+        catch (IOException) when (FaultOf(action) is not null)
+        {
+            Retract(node);
+            throw;
+        }
         finally
         {
             End(node);
@@ -414,6 +435,17 @@ internal sealed class LabService : ILabService, IAsyncDisposable
         }
     }
 
+    private void Retract(string node)
+    {
+        using (_gate.Enter())
+        {
+            if (_run is { Phase: LabPhase.Writing } run)
+            {
+                run.Retract(node);
+            }
+        }
+    }
+
     private void End(string node)
     {
         using (_gate.Enter())
@@ -426,11 +458,11 @@ internal sealed class LabService : ILabService, IAsyncDisposable
         }
     }
 
-    private void SetRun(LabRun? run, string? problem)
+    private void SetRun(LabRun run)
     {
         using (_gate.Enter())
         {
-            (_run, _problem) = (run, problem);
+            (_run, _problem) = (run, null);
         }
     }
 

@@ -31,6 +31,11 @@ public sealed record LabSnapshot(
     /// <summary>The latest run of the experiment with regions; null before the first.</summary>
     public RegionReport? Regions { get; init; }
 
+    /// <summary>Whether the check has ended without reading all writes.</summary>
+    public bool CanCheckAgain => Phase == LabPhase.Done && Streams().Any(static stream => stream.Finding is { Unread: > 0 });
+
+    public LabStreamReport[] Streams() => [Leaderless, LeaderBased, Conditional];
+
     public LabStreamReport Of(LabStreamKind stream) => stream switch
     {
         LabStreamKind.Leaderless => Leaderless,
@@ -108,7 +113,7 @@ public enum LabNodeState
 
 /// <param name="What">killed, paused, cut off, given a slow disk, given a wrong clock, or died if the lab did not cause it.</param>
 /// <param name="Led">Whether the node led a Raft group.</param>
-/// <param name="To">When the node was ready and healthy again, or had another fault; null until then.</param>
+/// <param name="To">When the node was ready and healthy again, or had another fault; null if not while the writes ran.</param>
 /// <param name="LeaderlessGapMs">The longest gap between acknowledged writes that is attributed to this fault.</param>
 /// <param name="LeaderlessInOutage">Whether the fault began during an outage that is attributed to an earlier fault.</param>
 /// <param name="Next">The node's next fault, if that came before it served clients again; otherwise null.</param>

@@ -7,17 +7,31 @@ namespace Coterie.WebConsole.Pages;
 /// <summary>The lab page. The run belongs to <see cref="ILabService"/>, and continues for a minute after the page is closed.</summary>
 public sealed partial class LabPage
 {
+    private const string Writes = "writes";
+    private const string Cart = "cart";
+    private const string Regions = "regions";
+
     private static readonly TimeSpan Pace = TimeSpan.FromMilliseconds(250);
 
     private readonly CancellationTokenSource _leaving = new();
     private ILabService? _service;
     private LabSnapshot? _lab;
     private WorkloadKind _workload = WorkloadKind.Plain;
-    private string? _problem;
-    private string? _cartProblem;
-    private string? _regionsProblem;
     private string _announced = "";
-    private bool _busy;
+    private bool _isStarting;
+
+    /// <summary>Why the last command was refused or failed, and where it was given: at a card, or at a node by its name.</summary>
+    private (string? Place, string? Text) _problem;
+
+    private string WritesLabel => _lab switch
+    {
+        { Phase: LabPhase.Writing } => "Stop the writes",
+        { Phase: LabPhase.Checking } => "Checking",
+        _ when _isStarting => "Starting",
+        { CanCheckAgain: true } => "Check again",
+        { Phase: LabPhase.Done } => "Start again",
+        _ => "Start the writes",
+    };
 
     public void Dispose()
     {
@@ -62,30 +76,27 @@ public sealed partial class LabPage
         }
     }
 
+    private string? ProblemAt(string place) => _problem.Place == place ? _problem.Text : null;
+
+    private Task PressWritesAsync() => _lab switch
+    {
+        { Phase: LabPhase.Writing } => TellAsync(Writes, _service!.StopAsync(), "The writes have stopped."),
+        { CanCheckAgain: true } => TellAsync(Writes, _service!.CheckAgainAsync(), ""),
+        _ => StartAsync(),
+    };
+
     private async Task StartAsync()
     {
-        _busy = true;
-        await TellAsync(_service!.StartAsync(_workload), "The writes have started.");
-        _busy = false;
+        _isStarting = true;
+        await TellAsync(Writes, _service!.StartAsync(_workload), "The writes have started.");
+        _isStarting = false;
     }
 
-    private Task StopAsync() => TellAsync(_service!.StopAsync(), "The writes have stopped.");
+    private Task RunCartAsync() => TellAsync(Cart, _service!.RunCartAsync(), "");
 
-    private async Task RunCartAsync()
-    {
-        _cartProblem = null;
-        _cartProblem = await _service!.RunCartAsync();
-        _lab = _service.Look();
-    }
+    private Task RunRegionsAsync() => TellAsync(Regions, _service!.RunRegionsAsync(), "");
 
-    private async Task RunRegionsAsync()
-    {
-        _regionsProblem = null;
-        _regionsProblem = await _service!.RunRegionsAsync();
-        _lab = _service.Look();
-    }
-
-    private Task ActAsync(string node, LabAction action) => TellAsync(_service!.DoAsync(node, action), action switch
+    private Task ActAsync(string node, LabAction action) => TellAsync(node, _service!.DoAsync(node, action), action switch
     {
         LabAction.Kill => $"{node} was killed.",
         LabAction.Pause => $"{node} is paused.",
@@ -99,10 +110,12 @@ public sealed partial class LabPage
         _ => $"{node} is starting.",
     });
 
-    private async Task TellAsync(Task<string?> done, string what)
+    /// <param name="what">Announced to screen readers if the command succeeds.</param>
+    private async Task TellAsync(string place, Task<string?> done, string what)
     {
-        _problem = await done;
-        _announced = _problem is null ? what : "";
+        _problem = default;
+        var problem = await done;
+        (_problem, _announced) = problem is null ? (_problem, what) : ((place, problem), "");
         _lab = _service!.Look();
     }
 }

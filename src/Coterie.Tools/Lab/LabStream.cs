@@ -5,8 +5,6 @@ namespace Coterie.Tools.Lab;
 /// <summary>One stream of writes: its table, the outcome of each write, and the result of verifying them at the end.</summary>
 public sealed class LabStream
 {
-    private LabFinding? _finding;
-
     internal LabStream(string table, Func<string, IWorkload> createWorkload, LabLoad load, long began)
     {
         var workload = createWorkload(table);
@@ -19,16 +17,20 @@ public sealed class LabStream
 
     public LabTimeline Timeline { get; } = new();
 
+    /// <summary>The result of the latest check; null until that has ended.</summary>
+    public LabFinding? Finding { get; private set; }
+
     internal string Table { get; }
 
     internal string TableDefinition { get; }
 
-    public LabStreamReport Report(TimeSpan now) => Timeline.Report(Writes.Count, now, _finding);
+    public LabStreamReport Report(TimeSpan now) => Timeline.Report(Writes.Count, now, Finding) with { Checked = Writes.Checked };
 
     public async Task<LabFindings> CheckAsync(CancellationToken cancellationToken)
     {
+        Finding = null;
         var found = await Writes.CheckAsync(cancellationToken);
-        _finding = new LabFinding(found.Lost.Count, found.Unread, found.Returned.Count + found.FailedFound);
+        Finding = new LabFinding(found.Lost.Count, found.Unread, found.Returned.Count + found.FailedFound);
         return found;
     }
 }
@@ -56,7 +58,14 @@ public sealed record LabStreamReport(
     LabFinding? Finding)
 {
     public static LabStreamReport Nothing { get; } = new(0, 0, 0, 0, 0, 0, 0, [], [], [], null);
+
+    /// <summary>The progress of verifying the writes, or null before that has begun.</summary>
+    public LabProgress? Checked { get; init; }
 }
+
+/// <param name="Done">The reads that have ended, with or without an answer.</param>
+/// <param name="Total">The reads that the check needs.</param>
+public sealed record LabProgress(int Done, int Total);
 
 /// <param name="To">The end of the gap in seconds, or null while it lasts.</param>
 public sealed record LabGap(double From, double? To);

@@ -29,6 +29,7 @@ public sealed class LabWrites : IAsyncDisposable
     private readonly List<Task> _unanswered = [];
     private readonly ConcurrentQueue<LabWrite> _reads = new();
     private readonly ConcurrentQueue<long> _missedByReads = new();
+    private volatile Check? _check;
 
     /// <param name="began">The start of the lab, as a <see cref="Stopwatch"/> timestamp.</param>
     public LabWrites(IWorkload workload, LabLoad load, long began)
@@ -74,6 +75,9 @@ public sealed class LabWrites : IAsyncDisposable
     /// <summary>The reads that have ended. There are none without <see cref="LabLoad.HasReads"/>.</summary>
     public IReadOnlyList<LabWrite> Reads => [.. _reads];
 
+    /// <summary>The progress of the latest check; null before the first.</summary>
+    public LabProgress? Checked => _check is { } check ? new LabProgress(check.Reader.Ended, check.Reads) : null;
+
     /// <summary>Waits for connections to this many nodes. A timeout is not an error, since a missing node may come up later.</summary>
     public async Task ConnectedAsync(int nodes, CancellationToken cancellationToken)
     {
@@ -91,7 +95,7 @@ public sealed class LabWrites : IAsyncDisposable
         await Task.WhenAll(_unanswered);
     }
 
-    /// <summary>Reads all writes back and verifies them.</summary>
+    /// <summary>Reads all writes back and verifies them. It can be repeated.</summary>
     public async Task<LabFindings> CheckAsync(CancellationToken cancellationToken)
     {
         var findings = new LabFindings();
@@ -100,7 +104,8 @@ public sealed class LabWrites : IAsyncDisposable
             findings.AddLost($"{number}, in the read after its acknowledgement");
         }
 
-        await _workload.CheckAsync(_reader, findings, cancellationToken);
+        var check = _check = new Check(new WorkloadReader(_session, _load.ReadLevel), _workload.ReadsOfCheck);
+        await _workload.CheckAsync(check.Reader, findings, cancellationToken);
         return findings;
     }
 
@@ -186,4 +191,6 @@ public sealed class LabWrites : IAsyncDisposable
             _missedByReads.Enqueue(number);
         }
     }
+
+    private sealed record Check(WorkloadReader Reader, int Reads);
 }

@@ -23,6 +23,8 @@ internal sealed class CartsWorkload(string table, int nodes) : IWorkload
 
     public string TableDefinition => $"CREATE TABLE {table} (user int PRIMARY KEY, items set<text>, counts map<text, int>)";
 
+    public int ReadsOfCheck => CartModel.Users;
+
     public WorkloadWrite Next(long number)
     {
         var step = _book.Next(number);

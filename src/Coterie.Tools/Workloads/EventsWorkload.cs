@@ -31,6 +31,8 @@ internal sealed class EventsWorkload(string table, TimeProvider time) : IWorkloa
     public string TableDefinition =>
         $"CREATE TABLE {table} (device int, day date, at timestamp, sequence bigint, reading text, PRIMARY KEY ((device, day), at, sequence)) WITH CLUSTERING ORDER BY (at DESC, sequence DESC)";
 
+    public int ReadsOfCheck => Ranges().Count;
+
     public WorkloadWrite Next(long number)
     {
         var next = _book.Next(number, time.GetUtcNow());
@@ -75,7 +77,7 @@ internal sealed class EventsWorkload(string table, TimeProvider time) : IWorkloa
             findings.AddLost(lost);
         }
 
-        var ranges = _book.Partitions().SelectMany(static one => Ranges(one.Device, one.Day, one.First, one.Last)).ToList();
+        var ranges = Ranges();
         await EachAsync(ranges.Where(static one => !EventModel.Expires(one.Device)), CheckRangeAsync);
 
         // Wait for expiry from the end of the last write: an unanswered write may be applied late, and its TTL starts only then.
@@ -110,6 +112,8 @@ internal sealed class EventsWorkload(string table, TimeProvider time) : IWorkloa
             findings.AddUnread(rows is null ? _book.Within(range.Device, range.Day, range.From, range.To).Count : 0);
         }
     }
+
+    private List<EventRange> Ranges() => [.. _book.Partitions().SelectMany(static one => Ranges(one.Device, one.Day, one.First, one.Last))];
 
     private static IEnumerable<EventRange> Ranges(int device, int day, long first, long last)
     {

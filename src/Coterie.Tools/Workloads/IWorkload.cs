@@ -9,6 +9,9 @@ public interface IWorkload
     /// <summary>The CREATE TABLE statement for the workload's table.</summary>
     string TableDefinition { get; }
 
+    /// <summary>The number of reads that <see cref="CheckAsync"/> makes. It is known once all writes have ended.</summary>
+    int ReadsOfCheck { get; }
+
     /// <summary>Creates the next write.</summary>
     /// <param name="number">The write's unique sequence number, which is later passed to <see cref="EndedAsync"/>.</param>
     WorkloadWrite Next(long number);

@@ -16,6 +16,8 @@ internal sealed class PlainWorkload(string table) : IWorkload
 
     public string TableDefinition => $"CREATE TABLE {table} (id bigint PRIMARY KEY, value text)";
 
+    public int ReadsOfCheck => _outcomes.Count;
+
     public WorkloadWrite Next(long number) => new(new WireStatement(_insert, WireValue.Bigint(number), WireValue.Text(ValueOf(number))));
 
     public WorkloadRead? ReadOf(long number) => new(new WireStatement(_select, WireValue.Bigint(number)), MustFindRow: true);

@@ -19,6 +19,8 @@ internal sealed class RegistersWorkload(string table) : IWorkload
 
     public string TableDefinition => $"CREATE TABLE {table} (id int PRIMARY KEY, value bigint)";
 
+    public int ReadsOfCheck => _book.Count;
+
     public WorkloadWrite Next(long number)
     {
         var write = _book.Next(number);

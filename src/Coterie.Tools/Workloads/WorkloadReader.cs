@@ -12,20 +12,30 @@ public sealed class WorkloadReader(LabSession session, ConsistencyLevel level)
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
 
+    private int _ended;
+    private volatile bool _hasGivenUp;
+
+    /// <summary>The number of calls of <see cref="ReadAsync"/> that have ended.</summary>
+    public int Ended => Volatile.Read(ref _ended);
+
     /// <summary>Reads with retries. Returns null if every attempt failed.</summary>
+    /// <remarks>After that, later reads get one attempt. Otherwise a check without a quorum would take ten seconds for each.</remarks>
     public async Task<IReadOnlyList<ReadOnlyMemory<byte>?[]>?> ReadAsync(WireStatement statement, CancellationToken cancellationToken)
     {
-        for (var attempt = 0; attempt < Attempts; attempt++)
+        var rows = await ReadOnceAsync(statement);
+        for (var attempt = 1; rows is null && attempt < Attempts && !_hasGivenUp; attempt++)
         {
-            if (await ReadOnceAsync(statement) is { } rows)
-            {
-                return rows;
-            }
-
             await Task.Delay(Pause, cancellationToken);
+            rows = await ReadOnceAsync(statement);
         }
 
-        return null;
+        if (rows is null)
+        {
+            _hasGivenUp = true;
+        }
+
+        Interlocked.Increment(ref _ended);
+        return rows;
     }
 
     /// <summary>Reads without retrying. Returns null if the read failed.</summary>

@@ -46,6 +46,7 @@ public sealed class ConsoleAccessTests : IAsyncLifetime
         ("GET", "/api/lab", "", "root"),
         ("POST", "/api/lab/stream", "?workload=no", "root"),
         ("DELETE", "/api/lab/stream", "", "root"),
+        ("POST", "/api/lab/check", "", "root"),
         ("POST", "/api/lab/cart", "", "root"),
         ("POST", "/api/lab/regions", "", "root"),
         ("POST", "/api/lab/nodes/{name}/{action}", "/api/lab/nodes/none/kill", "root"),

@@ -11,8 +11,11 @@ internal sealed class FakeNodes : ILabNodes
     private readonly Dictionary<string, LabProcess> _states = [];
 
     // Addresses that nothing listens on.
-    public IReadOnlyList<ConsoleNode> Places { get; } =
+    public IReadOnlyList<ConsoleNode> Places { get; init; } =
         [.. Enumerable.Range(1, 3).Select(static i => new ConsoleNode($"node{i}", new IPEndPoint(IPAddress.Loopback, 1), new IPEndPoint(IPAddress.Loopback, 1)))];
+
+    /// <summary>An action that fails on every node.</summary>
+    public LabAction? Failing { get; init; }
 
     public LabProcess StateOf(string name) => _states.GetValueOrDefault(name);
 
@@ -20,6 +23,7 @@ internal sealed class FakeNodes : ILabNodes
     {
         _states[name] = action switch
         {
+            _ when action == Failing => throw new IOException("the node does not answer"),
             LabAction.Kill => LabProcess.Dead,
             LabAction.Pause => LabProcess.Paused,
             LabAction.CutOff => LabProcess.CutOff,
@@ -48,6 +52,8 @@ internal sealed class FakeLabService : ILabService
     public Task<string?> StartAsync(WorkloadKind workload) => Ask($"start {workload}");
 
     public Task<string?> StopAsync() => Ask("stop");
+
+    public Task<string?> CheckAgainAsync() => Ask("check");
 
     public Task<string?> DoAsync(string node, LabAction action) => Ask($"{action} {node}");
 

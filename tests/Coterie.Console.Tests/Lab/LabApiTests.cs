@@ -26,6 +26,7 @@ public sealed class LabApiTests : IAsyncLifetime
     [InlineData("POST", "/api/lab/nodes/node1/kill", "0123456789abcdeF")]
     [InlineData("POST", "/api/lab/nodes/node1/kill", "")]
     [InlineData("POST", "/api/lab/stream", null)]
+    [InlineData("POST", "/api/lab/check", null)]
     [InlineData("POST", "/api/lab/cart", null)]
     [InlineData("POST", "/api/lab/regions", null)]
     [InlineData("DELETE", "/api/lab/stream", "0123456789abcde")]
@@ -72,6 +73,7 @@ public sealed class LabApiTests : IAsyncLifetime
     [InlineData("nodes/node9/kill", HttpStatusCode.NotFound, "There is no node with that name; the nodes are node1, node2, node3.")]
     [InlineData("nodes/node1/0", HttpStatusCode.BadRequest, NoSuchAction)]
     [InlineData("nodes/node1/explode", HttpStatusCode.BadRequest, NoSuchAction)]
+    [InlineData("check", HttpStatusCode.Conflict, "No check has left writes unread.")]
     [InlineData("stream?workload=poems", HttpStatusCode.BadRequest, "There is no such workload; use plain, carts or events.")]
     public async Task An_invalid_request_is_refused_with_a_reason(string path, HttpStatusCode refused, string reason)
     {
@@ -123,7 +125,7 @@ public sealed class LabApiTests : IAsyncLifetime
     {
         var paths = (await _console.SendAsync("GET", "/api/openapi.json", null)).Answer["paths"]!.AsObject();
         Assert.Equal(
-            ["/api/lab", "/api/lab/stream", "/api/lab/nodes/{name}/{action}", "/api/lab/regions", "/api/lab/cart"],
+            ["/api/lab", "/api/lab/stream", "/api/lab/check", "/api/lab/nodes/{name}/{action}", "/api/lab/regions", "/api/lab/cart"],
             paths.Select(static path => path.Key).Where(static path => path.StartsWith("/api/lab", StringComparison.Ordinal)));
         Assert.Equal((await _console.DocumentAsync()).PropertiesOf("get", "/api/lab", 200), (await _console.SendAsync("GET", "/api/lab", null)).Answer.Select(static one => one.Key));
         foreach (var (change, statuses) in new[]

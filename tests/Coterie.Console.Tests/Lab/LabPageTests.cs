@@ -3,6 +3,7 @@ using Coterie.Tools.Lab;
 using Coterie.WebConsole.Access;
 using Coterie.WebConsole.Lab;
 using Coterie.WebConsole.Pages;
+using Microsoft.AspNetCore.Components.Web;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Coterie.WebConsole.Tests.Lab;
@@ -40,7 +41,7 @@ public sealed class LabPageTests : BunitContext
         var page = Render<LabPage>();
 
         Assert.Equal($"node2 has a {cause}. node3 leads. Both keyspaces keep taking writes.", page.Find(".sentence").TextContent);
-        Assert.Equal([0, button], Enumerable.Range(0, 5).Where(i => !Button(page, "node2", i).HasAttribute("disabled")));
+        Assert.Equal([0, button], Enumerable.Range(0, 5).Where(i => !IsOff(Button(page, "node2", i))));
         Button(page, "node2", button).Click();
         Button(page, "node1", button).Click();
 
@@ -54,7 +55,8 @@ public sealed class LabPageTests : BunitContext
         var page = Render<LabPage>();
 
         Assert.Equal("Start again node2", Button(page, "node2", 0).TextContent);
-        Assert.True(Button(page, "node2", 1).HasAttribute("disabled"));
+        Assert.True(IsOff(Button(page, "node2", 1)));
+        Button(page, "node2", 1).Click();
         Button(page, "node2", 0).Click();
 
         Assert.Equal(["Start node2"], _service.Asked);
@@ -141,7 +143,7 @@ public sealed class LabPageTests : BunitContext
     public async Task The_cart_runs_by_its_button_and_the_page_counts_the_lost_items()
     {
         _service.Snapshot = Labs.Calm() with { Cart = new CartReport("node1", "node3", [], null) };
-        Assert.True(Render<LabPage>().Find("#run-cart").HasAttribute("disabled"));
+        Assert.True(IsOff(Render<LabPage>().Find("#run-cart")));
 
         var end = new CartItems(["sugar"], ["coffee", "sugar"]);
         var cart = new CartReport("node1", "node3", [new CartStage(CartAction.Heal, null, [], end, end)], new CartItems(["coffee"], []));
@@ -202,6 +204,60 @@ public sealed class LabPageTests : BunitContext
         Assert.Equal(["start Carts"], _service.Asked);
         Assert.Equal("", page.Find("#announced").TextContent);
     }
+
+    [Theory]
+    [InlineData("#writes")]
+    [InlineData("#run-cart")]
+    [InlineData("[data-node=node2] button:first-child")]
+    [InlineData("[data-node=node2] button:last-child")]
+    public async Task A_double_click_gives_one_command(string button)
+    {
+        var page = Render<LabPage>();
+
+        await page.InvokeAsync(() => page.Find(button).ClickAsync(new MouseEventArgs { Detail = 1 }));
+        await page.InvokeAsync(() => page.Find(button).ClickAsync(new MouseEventArgs { Detail = 2 }));
+
+        Assert.Single(_service.Asked);
+    }
+
+    [Fact]
+    public void A_check_shows_its_progress_and_no_run_can_be_started_meanwhile()
+    {
+        var lab = Labs.Calm(LabPhase.Checking);
+        var stream = lab.Leaderless with { Checked = new LabProgress(100, 500) };
+        _service.Snapshot = lab with { Leaderless = stream, LeaderBased = stream, Conditional = stream };
+        var page = Render<LabPage>();
+
+        page.Find("#writes").Click();
+
+        Assert.Equal("300 of 1,500 reads", page.Find(".check span").TextContent);
+        Assert.Empty(_service.Asked);
+    }
+
+    [Fact]
+    public void A_refusal_is_shown_at_its_node_until_the_next_command()
+    {
+        _service.Refusal = "node2 is already dead.";
+        var page = Render<LabPage>();
+
+        Button(page, "node2", 0).Click();
+        Assert.Equal("node2", Assert.Single(page.FindAll(".alert")).ParentElement!.GetAttribute("data-node"));
+
+        _service.Refusal = null;
+        page.Find("#run-cart").Click();
+        Assert.Empty(page.FindAll(".alert"));
+    }
+
+    [Fact]
+    public void Keyspaces_are_not_said_to_take_every_write_while_some_fail()
+    {
+        var lab = Labs.Calm();
+        lab = lab with { Leaderless = lab.Leaderless with { Bars = [20, 20], RedBars = [0, 3] } };
+
+        Assert.Equal("node2 leads. Both keyspaces keep taking writes.", LabSentence.Of(lab));
+    }
+
+    private static bool IsOff(AngleSharp.Dom.IElement button) => button.GetAttribute("aria-disabled") == "true";
 
     private static AngleSharp.Dom.IElement Button(IRenderedComponent<LabPage> page, string node, int which) => page.FindAll($"[data-node={node}] button")[which];
 }
