@@ -84,7 +84,10 @@ internal sealed class RepairRuns(RepairParts parts, PairComparer comparer, Cance
         catch (OperationCanceledException)
         {
             // Without a failure, a comparison that was cut short would be reported as complete.
-            run.Parts().Where(static part => !part.IsDone).ToList().ForEach(static part => part.Failure = "the node is stopping");
+            foreach (var part in run.Parts().Where(static part => !part.IsDone))
+            {
+                part.Failure = "the node is stopping";
+            }
         }
         catch (Exception exception)
         {

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Coterie.Tools.Lab;
+using Coterie.WebConsole.Cluster;
 
 namespace Coterie.WebConsole.Lab;
 
@@ -52,7 +53,8 @@ public static class LabSentence
             var calm = waits switch
             {
                 (false, false) when ConditionalWaits(lab) => "Both keyspaces take other writes.",
-                (false, false) => isAnySick || HasFailedLately(lab) ? "Both keyspaces keep taking writes." : "Both keyspaces take every write.",
+                (false, false) when isAnySick || HasFailedLately(lab) => "Both keyspaces keep taking writes.",
+                (false, false) => "Both keyspaces take every write.",
                 (false, true) => "Leader-based writes are waiting. Leaderless writes continue.",
                 (true, false) => "Leaderless writes are waiting. Leader-based writes continue.",
                 _ => "Both keyspaces are waiting.",
@@ -177,14 +179,26 @@ public static class LabSentence
         }
 
         var count = streams.Sum(static stream => stream.Acknowledged).ToString("N0", CultureInfo.InvariantCulture);
-        return findings.All(static one => one.IsRight)
-            ? $"All {count} acknowledged writes are there."
-            : $"Of {count} acknowledged writes, {findings.Sum(static one => one.Lost)} are lost, "
-                + $"{findings.Sum(static one => one.Unread)} could not be read, and {findings.Sum(static one => one.Wrong)} should not be there.";
+        var all = new LabFinding(
+            findings.Sum(static one => one.Lost), findings.Sum(static one => one.Unread), findings.Sum(static one => one.Wrong));
+        return all.IsRight ? $"All {count} acknowledged writes are there." : $"Of {count} acknowledged writes, {Defects(all)}.";
     }
 
-    private static string Advice(LabSnapshot lab) =>
-        !lab.CanCheckAgain ? "" : lab.Nodes.Any(IsAway) ? " Bring the nodes back, then check again." : " Check again to read the rest.";
+    /// <summary>Lists what a check found wrong. It leaves out zeros: "0 are lost" is not known while writes are unread.</summary>
+    public static string Defects(LabFinding found)
+    {
+        (long Count, string Text)[] kinds =
+        [
+            (found.Lost, ClusterText.Count(found.Lost, "is lost", "are lost")),
+            (found.Unread, $"{ClusterText.Rate(found.Unread)} could not be read"),
+            (found.Wrong, $"{ClusterText.Rate(found.Wrong)} should not be there"),
+        ];
+        return ClusterText.List([.. kinds.Where(static kind => kind.Count > 0).Select(static kind => kind.Text)]);
+    }
+
+    private static string Advice(LabSnapshot lab) => !lab.CanCheckAgain ? ""
+        : lab.Nodes.Any(static node => IsAway(node) && node.State != LabNodeState.Starting) ? " Bring the nodes back, then check again."
+        : " Check again to read them.";
 
     private static bool HasFailedLately(LabSnapshot lab) =>
         lab.Streams().Any(stream => Missing(stream, Math.Max(0, lab.Seconds - LatelySeconds)) > 0);

@@ -10,7 +10,8 @@ public sealed class GuideSearchTests : BunitContext
     {
         var (sections, html) = (GuideSection.Of(page).ToList(), GuideHtml.Of(page));
         Assert.Equal(page, sections[0].Address);
-        Assert.All(sections.Skip(1), section => Assert.Contains($" id=\"{section.Address.Split('#')[1]}\"", html, StringComparison.Ordinal));
+        Assert.All(
+            sections.Skip(1), section => Assert.Contains($" id=\"{section.Address.Split('#')[1]}\"", html, StringComparison.Ordinal));
     });
 
     [Theory]
@@ -39,7 +40,7 @@ public sealed class GuideSearchTests : BunitContext
         Assert.Equal("A search can have at most 100 characters.", Search(new string('e', 101)).Find("#searched").TextContent);
 
         var results = Search("e");
-        Assert.EndsWith("These are the first 30; add a word to get fewer.", results.Find("#searched").TextContent, StringComparison.Ordinal);
+        Assert.EndsWith("the first 30; add a word to get fewer.", results.Find("#searched").TextContent, StringComparison.Ordinal);
         Assert.Equal(30, results.FindAll("li").Count);
     }
 

@@ -95,11 +95,9 @@ public sealed class LabSentenceTests
         lab = lab with { Conditional = lab.Conditional with { Finding = right } };
         Assert.Equal("All 1,500 acknowledged writes are there.", LabSentence.Of(lab));
         lab = lab with { LeaderBased = lab.LeaderBased with { Finding = new LabFinding(2, 1, 0) } };
-        Assert.Equal(
-            "Of 1,500 acknowledged writes, 2 are lost, 1 could not be read, and 0 should not be there. Check again to read the rest.",
-            LabSentence.Of(lab));
+        Assert.Equal("Of 1,500 acknowledged writes, 2 are lost and 1 could not be read. Check again to read them.", LabSentence.Of(lab));
         lab = lab with { Conditional = lab.Conditional with { Finding = new LabFinding(1, 0, 0) } };
-        Assert.StartsWith("Of 1,500 acknowledged writes, 3 are lost, ", LabSentence.Of(lab), StringComparison.Ordinal);
+        Assert.StartsWith("Of 1,500 acknowledged writes, 3 are lost ", LabSentence.Of(lab), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -138,7 +138,8 @@ public sealed class RowDescriptionTests
 
         Assert.Equal(
             ["x: 42 sum 12", "x, part 00000001: 44 value 12", "x, part 00000002: -2 value 10", "x, part 00000003:  tombstone 13"],
-            RowDescription.VersionOf(Table, [1], row, Now).Cells.Select(static one => $"{one.Name}: {one.Value} {one.Kind} {one.Timestamp}"));
+            RowDescription.VersionOf(Table, [1], row, Now).Cells
+                .Select(static one => $"{one.Name}: {one.Value} {one.Kind} {one.Timestamp}"));
 
         static byte[] PartKey(byte last) => CounterElement.KeyOf(new Guid(0, 0, 0, [0, 0, 0, 0, 0, 0, 0, last]));
     }
