@@ -1,4 +1,3 @@
-using System.Net.Http.Json;
 using static Microsoft.Playwright.Assertions;
 
 namespace Coterie.Browser;
