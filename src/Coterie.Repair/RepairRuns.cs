@@ -83,7 +83,11 @@ internal sealed class RepairRuns(RepairParts parts, PairComparer comparer, Cance
         }
         catch (OperationCanceledException)
         {
-            // The node is stopping.
+            // Without a failure, a comparison that was cut short would be reported as complete.
+            foreach (var part in run.Parts().Where(static part => !part.IsDone))
+            {
+                part.Failure = "the node is stopping";
+            }
         }
         catch (Exception exception)
         {
