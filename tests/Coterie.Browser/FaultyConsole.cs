@@ -2,23 +2,26 @@ using static Microsoft.Playwright.Assertions;
 
 namespace Coterie.Browser;
 
-/// <summary>A second cluster for tests that take its majority down. They share it, and each mends what the one before has left.</summary>
+/// <summary>A second cluster for tests that give its nodes faults. They share it, and each mends what the one before has left.</summary>
 public sealed class FaultyConsole : IAsyncLifetime
 {
     /// <summary>The name of the test collection that shares this cluster.</summary>
     public const string Shared = "the console with faults";
 
-    private readonly ConsoleInBrowser _console = new() { HasLongTimeouts = false };
+    private static readonly (string State, string Undo)[] Undoings =
+        [("dead", "start"), ("cutoff", "join"), ("paused", "resume"), ("slowdisk", "fixdisk"), ("wrongclock", "fixclock")];
 
-    public ValueTask InitializeAsync() => _console.InitializeAsync();
+    public ConsoleInBrowser Console { get; } = new() { HasLongTimeouts = false };
 
-    public ValueTask DisposeAsync() => _console.DisposeAsync();
+    public ValueTask InitializeAsync() => Console.InitializeAsync();
+
+    public ValueTask DisposeAsync() => Console.DisposeAsync();
 
     /// <summary>Opens a page once all nodes are up.</summary>
     public async Task<ConsolePage> OpenAsync(string address)
     {
-        var page = await _console.OpenAsync("lab");
-        foreach (var (state, undo) in new[] { ("dead", "start"), ("cutoff", "join"), ("paused", "resume") })
+        var page = await Console.OpenAsync("lab");
+        foreach (var (state, undo) in Undoings)
         {
             foreach (var node in await page.Page.Locator($".node.{state} h3").AllTextContentsAsync())
             {

@@ -4,8 +4,9 @@ using static Microsoft.Playwright.Assertions;
 
 namespace Coterie.Browser;
 
-/// <summary>End-to-end tests of the lab page. Each test has its own cluster, since it takes nodes down.</summary>
-public sealed class LabPageTests : IAsyncLifetime
+/// <summary>End-to-end tests of the lab page. Those that need an unused lab start their own cluster.</summary>
+[Collection(FaultyConsole.Shared)]
+public sealed class LabPageTests(FaultyConsole shared)
 {
     /// <summary>
     /// A script that waits until the timeline shades a finished pause in writes, between the last fault's mark and a second after the script
@@ -36,17 +37,11 @@ public sealed class LabPageTests : IAsyncLifetime
           .map(cell => cell.textContent)
         """;
 
-    private readonly ConsoleInBrowser _console = new() { HasLongTimeouts = false };
-
-    public ValueTask InitializeAsync() => _console.InitializeAsync();
-
-    public ValueTask DisposeAsync() => _console.DisposeAsync();
-
     [Theory]
     [InlineData("Pause", "paused", "Resume")]
     public async Task Losing_the_leader_pauses_leader_based_writes_but_not_leaderless_ones(string take, string taken, string bringBack)
     {
-        await using var page = await OpenWritingAsync();
+        await using var page = await OpenWritingAsync(shared);
         await Expect(page.Page.Locator(".stream.r .gap.counting")).ToHaveCountAsync(0);
 
         // The pause in writes may end between two page updates, so look for it in the timeline, which keeps showing it.
@@ -75,7 +70,7 @@ public sealed class LabPageTests : IAsyncLifetime
     [Long]
     public async Task By_keyboard_the_leader_is_killed_then_the_majority_and_both_come_back()
     {
-        await using var page = await OpenWritingAsync();
+        await using var page = await OpenWritingAsync(shared);
         var leader = await TakeLeaderAsync(page, "Kill", "killed", "Start again");
         await Expect(State(page, leader)).ToHaveTextAsync("dead");
         await Expect(page.Page.Locator("#announced")).ToHaveTextAsync($"{leader} was killed.");
@@ -103,7 +98,7 @@ public sealed class LabPageTests : IAsyncLifetime
         await StopAndFindAllAsync(page);
         foreach (var width in PageChecks.Widths)
         {
-            await using var other = await _console.OpenAsync("lab", width);
+            await using var other = await shared.Console.OpenAsync("lab", width);
             await PageChecks.AreRightInBothThemesAsync(other, "lab-done", width);
             Assert.Empty(await other.Page.EvaluateAsync<string[]>(CostsOutOfSight));
         }
@@ -113,18 +108,20 @@ public sealed class LabPageTests : IAsyncLifetime
     [Long]
     public async Task The_page_looks_right_when_idle_and_while_a_node_is_down_or_sick()
     {
+        await using var own = new FaultyConsole();
+        await own.InitializeAsync();
         foreach (var width in PageChecks.Widths)
         {
-            await using var idle = await _console.OpenAsync("lab", width);
+            await using var idle = await own.Console.OpenAsync("lab", width);
             await PageChecks.AreRightInBothThemesAsync(idle, "lab-idle", width);
         }
 
-        await using var page = await OpenWritingAsync();
+        await using var page = await OpenWritingAsync(own);
         await Button(page, "Pause", "node3").ClickAsync();
         await Expect(State(page, "node3")).ToHaveTextAsync("paused");
         foreach (var width in PageChecks.Widths)
         {
-            await using var live = await _console.OpenAsync("lab", width);
+            await using var live = await own.Console.OpenAsync("lab", width);
             await Expect(State(live, "node3")).ToHaveTextAsync("paused");
             await PageChecks.AreRightInBothThemesAsync(live, "lab-live", width);
             await CauseAndEffectFitOnOneScreenAsync(live, width);
@@ -133,8 +130,8 @@ public sealed class LabPageTests : IAsyncLifetime
         await Button(page, "Resume", "node3").ClickAsync();
         await Expect(State(page, "node3")).ToHaveTextAsync("up");
 
-        await using var cluster = await _console.OpenAsync("cluster");
-        await using var phone = await _console.OpenAsync("lab", ConsoleInBrowser.PhoneWidth);
+        await using var cluster = await own.Console.OpenAsync("cluster");
+        await using var phone = await own.Console.OpenAsync("lab", ConsoleInBrowser.PhoneWidth);
         foreach (var (inject, cause, undo) in new[] { ("Wrong clock", "wrong clock", "Fix clock"), ("Slow disk", "slow disk", "Fix disk") })
         {
             await Button(page, inject, "node2").ClickAsync();
@@ -161,7 +158,9 @@ public sealed class LabPageTests : IAsyncLifetime
     [Long]
     public async Task The_first_request_does_not_report_running_nodes_as_starting()
     {
-        await using var page = await _console.OpenAsync("cluster");
+        await using var own = new FaultyConsole();
+        await own.InitializeAsync();
+        await using var page = await own.Console.OpenAsync("cluster");
         await Expect(page.Page.Locator(".opinion.up")).ToHaveCountAsync(9);
 
         var states = await page.Page.EvaluateAsync<string[]>("async () => (await (await fetch('api/lab')).json()).nodes.map(node => node.state)");
@@ -246,9 +245,9 @@ public sealed class LabPageTests : IAsyncLifetime
     }
 
     /// <summary>Opens the lab page and starts the writes by keyboard.</summary>
-    private async Task<ConsolePage> OpenWritingAsync()
+    private static async Task<ConsolePage> OpenWritingAsync(FaultyConsole console)
     {
-        var page = await _console.OpenAsync("lab");
+        var page = await console.OpenAsync("lab");
         await PressAsync(page, page.Page.Locator("#writes"));
 
         // Check the whole card, so that a failure shows why the writes could not start.
