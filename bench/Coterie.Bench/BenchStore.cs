@@ -98,7 +98,9 @@ internal sealed class BenchStore : IAsyncDisposable
         return new Upkeep(hasher, keeper);
     }
 
-    public Horizons NewHorizons() => new(default, Engine, Writer, _table, new ReplicaMaps(_table, "dc1"), TimeProvider.System, new HorizonsOptions());
+    public Horizons NewHorizons() => new(
+        default, Engine, Writer, _table, new ReplicaMaps(_table, "dc1"), new(TimeProvider.System), TimeProvider.System,
+        new HorizonsOptions());
 
     public async ValueTask DisposeAsync()
     {

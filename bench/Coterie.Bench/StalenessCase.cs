@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using Coterie.Clients;
-using Coterie.Model.Consistency;
 using Coterie.Processes.Fixtures;
 
 namespace Coterie.Bench;
@@ -21,9 +20,9 @@ internal static class StalenessCase
     private static readonly TimeSpan RoundTrip = TimeSpan.FromMilliseconds(70);
     private static readonly byte[] Value = new byte[100];
 
-    private static readonly RequestOptions One = new() { Consistency = ConsistencyLevel.LocalOne };
-    private static readonly RequestOptions Quorum = new() { Consistency = ConsistencyLevel.Quorum };
-    private static readonly RequestOptions Aged = new() { Consistency = ConsistencyLevel.Quorum, MaxStaleness = TimeSpan.FromMinutes(2) };
+    private static readonly RequestOptions One = new() { Consistency = Consistency.LocalOne };
+    private static readonly RequestOptions Quorum = new() { Consistency = Consistency.Quorum };
+    private static readonly RequestOptions Aged = new() { Consistency = Consistency.Quorum, MaxStaleness = TimeSpan.FromMinutes(2) };
 
     public static async Task RunAsync()
     {

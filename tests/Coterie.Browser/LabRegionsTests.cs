@@ -1,4 +1,5 @@
 using System.Globalization;
+using Microsoft.Playwright;
 using static Microsoft.Playwright.Assertions;
 
 namespace Coterie.Browser;
@@ -17,6 +18,9 @@ public sealed class LabRegionsTests : IAsyncLifetime
     {
         await using var page = await _console.OpenAsync("lab");
         await page.Page.Locator("#run-regions").ClickAsync();
+        await Expect(page.Page.Locator("#run-regions")).ToHaveTextAsync("Running");
+        await page.Page.GetByRole(AriaRole.Button, new() { Name = "Kill" }).First.ClickAsync();
+        await Expect(page.Page.GetByText("The lab is busy")).ToBeVisibleAsync();
 
         await Expect(page.Page.Locator(".regions-result")).ToContainTextAsync("every node had every acknowledged write");
         await Expect(page.Page.Locator(".regions-table tr.bad td:nth-child(3)")).ToHaveTextAsync(["QUORUM", "QUORUM"]);

@@ -70,6 +70,7 @@ public sealed class RepairServiceTests
             Maps = new ReplicaMaps(view, "dc1"),
             Liveness = new NobodyAlive(),
             Time = new FakeTimeProvider(),
+            Receipts = new(new FakeTimeProvider()),
             Ids = null!,
             CatchUpAsync = static () => ValueTask.CompletedTask,
         };

@@ -184,7 +184,7 @@ internal sealed class ReplicaFixture : IMetadataView, IReplyChannel, IStorageWri
     }
 
     /// <summary>The horizons that a restarted node loads from the same store.</summary>
-    public Horizons Restarted() => new(Self, Engine, this, this, new ReplicaMaps(this, "dc1"), Time, new HorizonsOptions());
+    public Horizons Restarted() => new(Self, Engine, this, this, new ReplicaMaps(this, "dc1"), new(Time), Time, new HorizonsOptions());
 
     /// <summary>The states of the ranges by these horizons.</summary>
     public RangeStates RangesOf(Horizons horizons) => new(Self, new ReplicaMaps(this, "dc1"), new LiveTables(this), horizons.Index, new());

@@ -81,6 +81,7 @@ internal static class TestRing
         Maps = new ReplicaMaps(replica, "dc1"),
         Liveness = new FixedLiveness(down),
         Time = replica.Time,
+        Receipts = new(replica.Time),
         Messenger = null!,
         CatchUpAsync = null!,
         Ids = null!,

@@ -48,7 +48,7 @@ internal static class RegionsLabCommand
         try
         {
             await using var nodes = await OwnLabCluster.StartAsync(faults, output.Progress, signals.Token, Nodes, Regions);
-            var cluster = await LabRegionCluster.OfAsync(nodes.Nodes, admin, signals.Token);
+            var cluster = await LabRegionCluster.OfAsync(nodes.Nodes, admin, TimeProvider.System, signals.Token);
             var experiment = new RegionExperiment(cluster, settings, TimeProvider.System, state => output.Progress(NewsOf(state)));
             var report = await experiment.RunAsync(signals.Token);
             Show(report, json);

@@ -14,11 +14,12 @@ public sealed class LabRegionCluster : IRegionCluster
     private const string Metric = "coterie_transport_rack_bytes_sent_total{";
 
     private readonly AdminClient _admin;
+    private readonly TimeProvider _time;
     private readonly List<(ConsoleNode Place, string Datacenter)> _nodes;
 
-    private LabRegionCluster(AdminClient admin, List<(ConsoleNode Place, string Datacenter)> nodes)
+    private LabRegionCluster(AdminClient admin, TimeProvider time, List<(ConsoleNode Place, string Datacenter)> nodes)
     {
-        (_admin, _nodes) = (admin, nodes);
+        (_admin, _time, _nodes) = (admin, time, nodes);
         Regions = nodes.ToLookup(static node => node.Datacenter, static node => node.Place.Cql, StringComparer.Ordinal);
     }
 
@@ -27,7 +28,7 @@ public sealed class LabRegionCluster : IRegionCluster
     /// <summary>Creates the cluster, asking each node for its data centre.</summary>
     /// <exception cref="IOException">A node does not answer.</exception>
     public static async Task<LabRegionCluster> OfAsync(
-        IEnumerable<ConsoleNode> places, AdminClient admin, CancellationToken cancellationToken)
+        IEnumerable<ConsoleNode> places, AdminClient admin, TimeProvider time, CancellationToken cancellationToken)
     {
         var nodes = new List<(ConsoleNode, string)>();
         foreach (var place in places)
@@ -37,7 +38,7 @@ public sealed class LabRegionCluster : IRegionCluster
             nodes.Add((place, own.Datacenter));
         }
 
-        return new LabRegionCluster(admin, nodes);
+        return new LabRegionCluster(admin, time, nodes);
     }
 
     public Task SetLinkAsync(TimeSpan roundTrip, bool isCut)
@@ -58,8 +59,7 @@ public sealed class LabRegionCluster : IRegionCluster
     }
 
     public Task CompareAsync(string keyspace, CancellationToken cancellationToken) => Task.WhenAll(_nodes.Select(node =>
-        new NodeRepair(_admin, TimeProvider.System)
-            .RunAsync(node.Place.Admin, new RepairRequest(keyspace), static _ => { }, cancellationToken)));
+        new NodeRepair(_admin, _time).RunAsync(node.Place.Admin, new RepairRequest(keyspace), static _ => { }, cancellationToken)));
 
     public async Task<IReadOnlyList<RegionAge>> BoundsAsync(string keyspace, CancellationToken cancellationToken)
     {

@@ -48,6 +48,7 @@ internal sealed class LabService : ILabService, IAsyncDisposable
     private LabRun? _run;
     private CartReport? _cart;
     private volatile RegionReport? _regions;
+    private volatile bool _isInExperiment;
     private string? _problem;
     private TaskCompletionSource _someoneLooks = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private TaskCompletionSource _asked = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -180,7 +181,7 @@ internal sealed class LabService : ILabService, IAsyncDisposable
         }
     });
 
-    public Task<string?> RunCartAsync() => AskAsync(async () =>
+    public Task<string?> RunCartAsync() => RunExperimentAsync(async () =>
     {
         if (!IsWhole())
         {
@@ -203,12 +204,13 @@ internal sealed class LabService : ILabService, IAsyncDisposable
         }
     });
 
-    public Task<string?> RunRegionsAsync() => AskAsync(async () =>
+    public Task<string?> RunRegionsAsync() => RunExperimentAsync(async () =>
     {
         using var admin = new AdminClient(AdminClient.UsualPatience, _nodes.Places[0].Cql.Credentials);
         try
         {
-            if (!IsWhole() || await LabRegionCluster.OfAsync(_nodes.Places, admin, _ending.Token) is not { Regions.Count: > 1 } cluster)
+            if (!IsWhole()
+                || await LabRegionCluster.OfAsync(_nodes.Places, admin, _time, _ending.Token) is not { Regions.Count: > 1 } cluster)
             {
                 return "This needs at least three nodes in two data centres, all up and connected: coterie dev --dcs 2.";
             }
@@ -325,10 +327,24 @@ internal sealed class LabService : ILabService, IAsyncDisposable
     private Task<string?> AskAsync(Func<Task<string?>> what)
     {
         var done = new TaskCompletionSource<string?>(TaskCreationOptions.RunContinuationsAsynchronously);
-        return _commands.Writer.TryWrite((what, done))
+        return !_isInExperiment && _commands.Writer.TryWrite((what, done))
             ? done.Task
             : Task.FromResult<string?>("The lab is busy. Try again in a moment.");
     }
+
+    /// <summary>Other commands are refused meanwhile, since they would take effect long after the press.</summary>
+    private Task<string?> RunExperimentAsync(Func<Task<string?>> run) => AskAsync(async () =>
+    {
+        _isInExperiment = true;
+        try
+        {
+            return await run();
+        }
+        finally
+        {
+            _isInExperiment = false;
+        }
+    });
 
     private async Task RunCommandsAsync()
     {

@@ -1,6 +1,7 @@
 using Coterie.Cli.Members;
 using Coterie.Cli.Status;
 using Coterie.Host.Admin;
+using Coterie.Model.Metadata.Ring;
 
 namespace Coterie.Cli.Tests.Status;
 
