@@ -20,7 +20,7 @@ internal static class StalenessCase
     private static readonly TimeSpan RoundTrip = TimeSpan.FromMilliseconds(70);
     private static readonly byte[] Value = new byte[100];
 
-    private static readonly RequestOptions One = new() { Consistency = Consistency.LocalOne };
+    private static readonly RequestOptions One = new() { Consistency = Consistency.One };
     private static readonly RequestOptions Quorum = new() { Consistency = Consistency.Quorum };
     private static readonly RequestOptions Aged = new() { Consistency = Consistency.Quorum, MaxStaleness = TimeSpan.FromMinutes(2) };
 
@@ -99,7 +99,7 @@ internal static class StalenessCase
             }
         }
 
-        var all = Figures.PrintSpreads("median ms between two regions at LOCAL_ONE, at QUORUM with an age, and without", medians);
+        var all = Figures.PrintSpreads("median ms between two regions at ONE, at QUORUM with an age, and without", medians);
         var share = (await regions.MetricAsync(Answered) - before) / reads;
         Verdict.AtLeast("between two regions, share of the reads with an age that one replica answers", share, bound: 0.5, aim: 0.9);
         Verdict.AtMost("between two regions, latency of a read with an age, relative to a local one", all[1] / all[0], bound: 3, aim: 1.1);
