@@ -11,7 +11,7 @@ public sealed partial class PartitionsCard
 
     private readonly CancellationTokenSource _leaving = new();
     private IReadOnlyList<PartitionLine>? _lines;
-    private int _answered;
+    private bool _hasAnswer;
 
     public void Dispose()
     {
@@ -35,7 +35,7 @@ public sealed partial class PartitionsCard
                 var moment = await Watch.NextAsync(0, leaving);
                 var reports = await Task.WhenAll(moment.Answers.Where(static answer => answer.Status is not null).Select(answer => AskAsync(admin, answer, leaving)));
                 _lines = PartitionLine.Of(reports.OfType<(string, PartitionsReport)>());
-                _answered = reports.Count(static report => report is not null);
+                _hasAnswer = reports.Any(static report => report is not null);
                 StateHasChanged();
                 await Task.Delay(Pace, Time, leaving);
             }
