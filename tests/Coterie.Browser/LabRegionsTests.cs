@@ -7,7 +7,7 @@ namespace Coterie.Browser;
 [Long]
 public sealed class LabRegionsTests : IAsyncLifetime
 {
-    private readonly ConsoleInBrowser _console = new() { HasLongTimeouts = false, Datacenters = 2 };
+    private readonly ConsoleInBrowser _console = new() { Datacenters = 2 };
 
     public ValueTask InitializeAsync() => _console.InitializeAsync();
 

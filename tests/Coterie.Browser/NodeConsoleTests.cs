@@ -16,7 +16,11 @@ public sealed class NodeConsoleTests(ConsoleInBrowser browser, NodeWithConsole n
         await using var cluster = await OpenAsync("cluster");
         await using var query = await OpenAsync("query");
         await Expect(cluster.Page.Locator(".sentence")).ToBeVisibleAsync();
+        await using var sender = await OpenAsync("query");
 
+        // The form is submitted while the node is frozen, so that no answer can come before it is killed.
+        node.Freeze();
+        await sender.Page.Locator("#run").ClickAsync();
         await node.KillAsync();
         try
         {
@@ -35,6 +39,9 @@ public sealed class NodeConsoleTests(ConsoleInBrowser browser, NodeWithConsole n
         await Expect(query.Page.Locator(".drawn")).ToHaveTextAsync(Typed);
         await query.Page.Locator("#run").ClickAsync();
         await Expect(query.Page.Locator(".result td")).ToHaveTextAsync("local");
+        await Expect(sender.Page.Locator("#unanswered")).ToBeVisibleAsync();
+        await query.GoAsync("query");
+        await Expect(query.Page.Locator("#unanswered")).ToBeHiddenAsync();
     }
 
     [Fact]

@@ -27,6 +27,8 @@ public sealed class NodeWithConsole : IAsyncLifetime
         await _process.LineAsync("The console is at");
     }
 
+    public void Freeze() => _process!.Signal(PosixSignalNumber.Stop);
+
     public async Task KillAsync()
     {
         if (_process is not null)

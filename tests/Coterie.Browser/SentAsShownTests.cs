@@ -23,6 +23,17 @@ public sealed class SentAsShownTests(ConsoleInBrowser console)
         Assert.Empty(page.BrowserErrors);
     }
 
+    /// <summary>The first click has incremented the counter, and its answer has come before the second.</summary>
+    [Fact]
+    public async Task The_second_click_of_a_double_click_runs_nothing()
+    {
+        await using var page = await IncrementAsync(31);
+        await page.Page.Locator("#run").HoverAsync();
+        await page.Page.Mouse.DownAsync(new() { ClickCount = 2 });
+        await page.Page.Mouse.UpAsync(new() { ClickCount = 2 });
+        await WasIncrementedOnceAsync(page, 31);
+    }
+
     [Fact]
     public async Task After_a_paste_that_was_too_long_the_previous_statement_does_not_run()
     {

@@ -72,6 +72,13 @@
     }
   });
 
+  // A statement can end between the two clicks of a double click, and the second would run it again.
+  document.addEventListener("click", (event) => {
+    if (event.detail > 1 && event.target.closest("button[type=submit]")) {
+      event.preventDefault();
+    }
+  }, true);
+
   // Followed as a link, "#main" would be resolved against the base address and lead to the first page.
   document.addEventListener("click", (event) => {
     if (event.target.closest("a.skip")) {

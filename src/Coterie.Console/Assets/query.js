@@ -1,27 +1,40 @@
 // What the editor needs of the browser: the caret, keys that run or choose a suggestion, a memory, and a limit that is said.
 (() => {
   // The tab remembers the form, so that it outlasts another page, a reload and a restart of the console.
-  const keep = (field) => {
+  const keep = ({ id, value }) => {
     try {
-      sessionStorage.setItem(`query-${field.id}`, field.value);
+      sessionStorage.setItem(`query-${id}`, value);
     } catch {
       // Without storage, the text lasts as long as the page.
     }
   };
 
-  const kept = (field) => {
+  const kept = ({ id }) => {
     try {
-      return sessionStorage.getItem(`query-${field.id}`);
+      return sessionStorage.getItem(`query-${id}`);
     } catch {
       return null;
     }
   };
+
+  // It also remembers a statement that has had no answer, since a console that has restarted knows nothing of it.
+  const unanswered = { id: "unanswered" };
+  document.addEventListener("submit", ({ target }) => {
+    if (target.id === "ask") {
+      keep({ ...unanswered, value: "yes" });
+      document.getElementById(unanswered.id).hidden = true;
+    }
+  });
+
+  new MutationObserver(() => keep({ ...unanswered, value: "" }))
+    .observe(document.body, { subtree: true, attributeFilter: ["data-answers"] });
 
   let restored = null;
   const restore = () => {
     const form = document.getElementById("ask");
     if (form && form !== restored) {
       restored = form;
+      document.getElementById(unanswered.id).hidden = !kept(unanswered);
       for (const field of form.querySelectorAll("input, select, textarea")) {
         if (kept(field) !== null) {
           field.value = kept(field);

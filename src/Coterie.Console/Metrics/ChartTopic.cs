@@ -23,7 +23,7 @@ internal sealed record ChartTopic(string Id, string Title, string Help, Func<His
         new("hints", "Pending hints", "Writes kept for nodes that missed them", static sample => sample.HintsWaiting, Whole, static most => 2 * Math.Ceiling(ChartScale.NiceEnd(most) / 2)),
         new("disk", "Disk", "Data that the node stores", static sample => sample.DiskBytes,
             static bytes => ClusterText.Bytes((long)bytes), static most => RoundIn(most, 1 << 10, 1 << 20, 1 << 30, 1L << 40)),
-        new("staleness", "Staleness", "The bound of the worst table", static sample => sample.SecondsStale,
+        new("staleness", "Staleness", "The greatest bound that is known", static sample => sample.SecondsStale,
             static seconds => RegionBound.Describe(seconds), static most => RoundIn(Math.Max(most, 10), 1, 60, 3_600, 86_400)),
     ];
 

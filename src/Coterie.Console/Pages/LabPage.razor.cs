@@ -115,7 +115,7 @@ public sealed partial class LabPage
     {
         _problem = default;
         var problem = await done;
-        (_problem, _announced) = problem is null ? (_problem, what) : ((place, problem), "");
+        (_problem, _announced) = problem is null ? (default, what) : ((place, problem), "");
         _lab = _service!.Look();
     }
 }

@@ -25,6 +25,9 @@ public sealed partial class QueryPage
     private string _statement = FirstStatement;
     private bool _busy;
 
+    /// <summary>Counts the statements that have ended, so that the browser knows when its last one has.</summary>
+    private int _answers;
+
     /// <summary>Whether another statement was submitted while <see cref="_asked"/> was running.</summary>
     private bool _wasTurnedAway;
 
@@ -69,6 +72,7 @@ public sealed partial class QueryPage
         {
             (_asked, _answer) = (request, null);
             await AskAsync(request, [null]);
+            _answers++;
         }
     }
 

@@ -15,7 +15,8 @@ internal static class ReadWaySentence
 
         if (vote.StalenessMs is not { } milliseconds)
         {
-            return $"This was an ordinary read at {request.Consistency}. Its node could not answer alone within the accepted age of {age}.";
+            return $"This was an ordinary read at {request.Consistency}. Its node could not answer alone within the accepted age of {age}."
+                + " Scans, index reads, serial reads and leader-based tables ignore the age.";
         }
 
         // Rounded up, since the promise does not hold for a shorter time.

@@ -36,6 +36,9 @@ public sealed record RepairTable(string Keyspace, string Name, int Pairs, double
 {
     /// <summary>Why the table has no pairs of replicas, as text to show in place of a time; null if it has some.</summary>
     public string? WhyNoPairs { get; init; }
+
+    /// <summary>The bounds of the stalest nodes that answer, and the peers that they wait for, as text.</summary>
+    public string StalestNodes { get; init; } = "";
 }
 
 /// <param name="At">The node that stores the hints.</param>

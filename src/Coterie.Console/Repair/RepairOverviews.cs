@@ -31,7 +31,9 @@ internal static class RepairOverviews
                     where target.Hints is { Count: > 0 }
                     select new RepairHints(
                         names.GetValueOrDefault(status.Node, status.Node), names.GetValueOrDefault(target.Id, target.Id), target.Hints!.Count, target.Hints.Bytes, target.Hints.OldestSeconds);
-        var pairs = TablePairs.Of(statuses.Select(static status => (status.Node, status)), static peer => peer.Label)
+        var pairs = TablePairs.Of(
+                statuses.Select(status => (names.GetValueOrDefault(status.Node, status.Node), status)),
+                peer => names.GetValueOrDefault(peer.Id, peer.Label))
             .ToDictionary(static table => (table.Keyspace, table.Table));
         var tables = latest.Tables.OrderBy(static table => table.Keyspace, StringComparer.Ordinal).ThenBy(static table => table.Table, StringComparer.Ordinal)
             .Take(TablesMax).Select(table => Table(pairs[(table.Keyspace, table.Table)]));
@@ -42,5 +44,6 @@ internal static class RepairOverviews
         new(table.Keyspace, table.Table, table.Pairs.Count, table.SecondsStale, table.Failed.FirstOrDefault().Pair?.Failure)
         {
             WhyNoPairs = table.WhyNoPairs,
+            StalestNodes = string.Join("; ", table.Regions.Select(static region => region.DescribeNodes())),
         };
 }

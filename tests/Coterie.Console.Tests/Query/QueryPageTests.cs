@@ -164,7 +164,8 @@ public sealed class QueryPageTests : BunitContext
 
     [Theory]
     [InlineData(null, 1, 1L, null)]
-    [InlineData("2min", 2, null, "This was an ordinary read at QUORUM. Its node could not answer alone within the accepted age of 2min.")]
+    [InlineData("2min", 2, null, "This was an ordinary read at QUORUM. Its node could not answer alone within the accepted age of 2min."
+        + " Scans, index reads, serial reads and leader-based tables ignore the age.")]
     [InlineData("2min", 1, 30_001L, "One replica answered alone, within the accepted age of 2min. "
         + "The answer has every write that a read at QUORUM was certain to see 31 seconds ago.")]
     [InlineData("2min", 2, 1_000L, "One replica answered alone for some of the partitions, within the accepted age of 2min. "

@@ -17,6 +17,7 @@ public sealed class RepairOverviewTests
         Assert.Equal([("node1", true), ("node2", true), ("node3", false)], overview.Nodes.Select(static node => (node.Name, node.Answers)));
         Assert.Equal(new RepairHints("node1", "node3", 2, 300, 4), Assert.Single(overview.Hints));
         Assert.Equal((2, 7), (overview.Tables[0].Pairs, overview.Tables[0].SecondsStale));
+        Assert.Equal("node2 7s (waits for node3), node1 5s (waits for node3)", overview.Tables[0].StalestNodes);
     }
 
     [Fact]

@@ -23,7 +23,7 @@ internal sealed class VisitorTrials(TrialService service, ClusterQueries queries
         !visitor.IsOperator ? new TrialRefusal("Only a superuser can cut a node off.", IsForbidden: true)
         : lab is null ? new TrialRefusal("Only the console of coterie dev can cut a node off.")
         : lab.Places.FirstOrDefault(place => lab.StateOf(place.Name) != LabProcess.Running) is { } away
-            ? new TrialRefusal($"{away.Name} is not running, or has a fault. Mend it in the lab first.")
+            ? new TrialRefusal($"The trial did not start: {away.Name} was down, or had a fault. Mend it in the lab, and try again.")
         : await service.StartAsync(visitor, queries, lab, TrialPlan.MakeWithCut, cancellationToken);
 
     public TrialRefusal? Stop() => service.Stop(visitor);
