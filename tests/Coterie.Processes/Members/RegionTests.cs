@@ -39,7 +39,7 @@ public sealed class RegionTests
         await Until.TrueAsync("east is given up", async () =>
             (given = await AskAsync("take-over", "--datacenter", "east", "--yes")).ExitCode == 0);
         Assert.Contains("writes at LOCAL_QUORUM or below that east has acknowledged", given!.Output, StringComparison.Ordinal);
-        Assert.Matches(@"acknowledged before \S+ \S+Z are here", given.Output);
+        Assert.True(given.Output.Contains("Z are here. Later ones may be lost.", StringComparison.Ordinal), given.Output);
         Assert.Single((await client.EventuallyAsync("SELECT id FROM shop.cart", ConsistencyLevel.All)).Rows);
         await NodeMetrics.ReadyAsync(contact);
 

@@ -21,7 +21,7 @@ internal sealed partial class PeerAdminHandler(ILogger logger) : IRequestHandler
     private static readonly string[] Allowed =
     [
         "/accept-loss", "/api/history", NewConnectionsReport.Path, "/api/partitions", "/api/ring", "/api/snapshots", "/api/status",
-        .. NodeBackups.StepPaths, "/compact", "/declare-rollback", "/metrics", "/repair", "/snapshot", "/snapshot/clear",
+        StalenessReport.Path, .. NodeBackups.StepPaths, "/compact", "/declare-rollback", "/metrics", "/repair", "/snapshot", "/snapshot/clear",
     ];
 
     private readonly SemaphoreSlim _permits = new(AtOnceMax);
